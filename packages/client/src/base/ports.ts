@@ -36,6 +36,8 @@ export interface Transport {
 
 /** Receives the events of a stream. None follows after `onClosed` or `Stream.close`. */
 export interface StreamHandler {
+  /** The server has accepted the TCP connection, and a TLS handshake precedes `onOpen`. */
+  onAccepted?(): void;
   /** The stream is open: bytes may be written. */
   onOpen(): void;
   /** Bytes arrived. The handler owns the array: the transport never writes to it again. */

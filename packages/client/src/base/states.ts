@@ -55,9 +55,9 @@ export interface DisconnectedState {
 export interface ExpiredState {
   readonly status: 'expired';
   /**
-   * `server`: a server reported it, or created a new session instead. `client`: no server was
-   * reached for 4/3 of the session timeout. If the servers were down, they keep the session and its
-   * ephemeral znodes for another timeout after their restart.
+   * `server`: a server reported it, or created a new session instead. `client`: no server has
+   * sent a message or accepted a TCP connection for 4/3 of the session timeout. If the servers were
+   * down, they keep the session and its ephemeral znodes for another timeout after their restart.
    */
   readonly by: 'server' | 'client';
 }

@@ -22,6 +22,7 @@ export class SocketStream implements Stream {
   attach(socket: Socket, openEvent: 'connect' | 'secureConnect'): void {
     const handler = this.#handler;
     let failure: Error | null = null;
+    if (openEvent !== 'connect') socket.on('connect', () => handler.onAccepted?.());
     socket.on(openEvent, () => {
       if (!socket.destroyed) handler.onOpen();
     });

@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict';
 import { once } from 'node:events';
 import { mkdtempSync, rmSync, writeFileSync } from 'node:fs';
-import type { AddressInfo } from 'node:net';
+import { type AddressInfo, createServer as createTcpServer } from 'node:net';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { test } from 'node:test';
@@ -136,6 +136,21 @@ test('a megabyte is echoed completely, also when the stream is closed after the 
     const received = await ask({ ca: authority.cert }, server, text, 1_000_000 + 19);
     assert.equal(received.length, 1_000_000 + 19);
   }));
+
+test('a stream reports the TCP connection of a server that answers no TLS handshake', async () => {
+  const server = createTcpServer((socket) => socket.once('data', () => socket.destroy()));
+  await once(server.listen(0, '127.0.0.1'), 'listening');
+  const { port } = server.address() as AddressInfo;
+  const events: string[] = [];
+  await new Promise((onClosed) => {
+    const note = (event: string) => (): void => void events.push(event);
+    const others = { onOpen: note('open'), onBytes: note('bytes'), onDrained: note('drained') };
+    const handler = { ...others, onAccepted: note('accepted'), onClosed };
+    tlsTransport({ ca: authority.cert }).dial({ host: '127.0.0.1', port }, handler);
+  });
+  server.close();
+  assert.deepEqual(events, ['accepted']);
+});
 
 test('a stream that is closed before its files are read never connects', async () => {
   const transport = tlsTransport({ ca: authority.cert });

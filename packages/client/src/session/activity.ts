@@ -23,6 +23,10 @@ export class Activity {
     this.#timing = timingOf(sessionTimeoutMs, serverCount);
   }
 
+  /**
+   * Notes a message or, like Java's client, an accepted connection: a server that is busy or has no
+   * quorum may still have the session. Neither shows that it does; leases ask `Contact`.
+   */
   onReceived(nowMs: number): void {
     this.#lastReceivedMs = nowMs;
     this.#pausedMs = 0;

@@ -15,6 +15,8 @@ import type { SessionSettings } from './session-settings.ts';
 
 /** Receives the events of a connection. None follows after `ServerConnection.close`. */
 export interface ConnectionOwner {
+  /** The server has accepted the connection, or its TLS handshake. */
+  onReached(): void;
   /** Returns the first request of the connection, which has just opened. */
   createHandshake(): HandshakeRequest;
   /**
@@ -79,7 +81,12 @@ export class ServerConnection implements StreamHandler, FrameSink {
     this.#stream.close();
   }
 
+  onAccepted(): void {
+    this.#owner.onReached();
+  }
+
   onOpen(): void {
+    this.#owner.onReached();
     this.#stream.write(encodeHandshake(this.#owner.createHandshake()));
   }
 

@@ -8,8 +8,14 @@ import {
   ProtocolError,
   SessionExpiredError,
 } from '../base/errors.ts';
-import { connectedClient, fakeClient, outcome, stateOf } from '../testing/fake-client.ts';
-import { frame, turn, writeTestStat } from '../testing/fake-ports.ts';
+import {
+  connectedClient,
+  type FakeClient,
+  fakeClient,
+  outcome,
+  stateOf,
+} from '../testing/fake-client.ts';
+import { type FakeStream, frame, turn, writeTestStat } from '../testing/fake-ports.ts';
 
 test('the handshake requests a new session, and earlier calls wait for it', async () => {
   const { zk, ports, states } = fakeClient({ canBeReadOnly: true });
@@ -227,6 +233,39 @@ test('the session expires after 4/3 of its timeout without a message', async () 
   assert.deepEqual(states, ['connected', 'disconnected', 'expired']);
   assert.equal(ports.clock.pending, 0);
 });
+
+for (const [name, accept] of Object.entries<(stream: FakeStream) => void>({
+  'the handshake of the session': (stream) => stream.open(),
+  'the TLS handshake': (stream) => stream.acceptTcp(),
+})) {
+  /** Returns a client whose server has accepted connections for ten session timeouts. */
+  const waitingClient = async (): Promise<FakeClient> => {
+    const client = await connectedClient({ retryDelayMs: 0, reconnectJitterMs: 0 });
+    const { ports } = client;
+    for (let i = 0; i < 18; i++) {
+      await ports.stream.fail();
+      await ports.pass(0);
+      accept(ports.stream);
+      await ports.pass(5000);
+    }
+    return client;
+  };
+
+  test(`the session outlasts a server that accepts connections but leaves ${name} unanswered`, async () => {
+    const { zk, ports, states } = await waitingClient();
+    assert.equal(zk.sinceContactMs, 90_000, 'a connection confirms no lease');
+    await ports.stream.acceptHandshake();
+    assert.deepEqual(states, ['connected', 'disconnected', 'connected']);
+  });
+
+  test(`the session expires 4/3 of its timeout after the last connection that waited for ${name}`, async () => {
+    const { zk, ports } = await waitingClient();
+    await ports.pass(6999);
+    assert.equal(zk.state.status, 'disconnected');
+    await ports.pass(1);
+    assert.deepEqual(zk.state, { status: 'expired', by: 'client' });
+  });
+}
 
 test('the session has expired when a server does not know it', async () => {
   const { zk, ports, stream } = await connectedClient();

@@ -224,6 +224,10 @@ export class Session implements ConnectionOwner, DialerOwner, DeadlineOwner {
 
   // ConnectionOwner
 
+  onReached(): void {
+    this.#activity.onReceived(this.#ports.clock.nowMs());
+  }
+
   createHandshake(): HandshakeRequest {
     const { sessionTimeoutMs, canBeReadOnly } = this.#settings;
     // A server that is behind the newest event would show older data, and send the event again.

@@ -7,8 +7,8 @@ export interface Timing {
    */
   readonly connectTimeoutMs: number;
   /**
-   * The session expires after this time without a message of any server: 4/3 of the session
-   * timeout.
+   * The session expires after this time without a message of any server, and without an accepted
+   * connection: 4/3 of the session timeout.
    */
   readonly expirationTimeoutMs: number;
   /** A ping is sent after this time without a request. */

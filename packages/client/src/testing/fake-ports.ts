@@ -148,6 +148,11 @@ export class FakeStream implements Stream {
 
   // Called by the test
 
+  /** Accepts the TCP connection, and leaves its TLS handshake unanswered. */
+  acceptTcp(): void {
+    this.#handler.onAccepted?.();
+  }
+
   /** Accepts the connection. */
   open(): void {
     this.#handler.onOpen();
