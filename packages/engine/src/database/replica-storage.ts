@@ -1,4 +1,4 @@
-import { assert, asZxid, type Zxid } from '@meerkat/protocol';
+import { assert, asZxid, counterOf, type Zxid } from '@meerkat/protocol';
 import { type DiskDone, DiskError, type Ports } from '../base/ports.ts';
 import type { ReplicaConfig } from '../base/replica-config.ts';
 import {
@@ -76,6 +76,8 @@ export class ReplicaStorage {
   /** Whether the tree was fit for a snapshot when the log was last closed. */
   #wasTreeExact = false;
   #onSaved: (() => void) | null = null;
+  /** Continues `rescueBeforeCut` when the current snapshot has ended. */
+  #onRescued: DiskDone | null = null;
   #isAbandoned = false;
 
   constructor(
@@ -326,7 +328,35 @@ export class ReplicaStorage {
     if (!this.isWritingSnapshot) this.#rescue.snapshotAfter(this.#log.lastZxid);
   }
 
-  /** Does the same after the last `close`, and calls `done` when the snapshot has ended. */
+  /** Whether another program has taken a needed file away. Looks at each of them. */
+  findLoss(): boolean {
+    return this.#rescue.findLoss();
+  }
+
+  /**
+   * Replaces lost files by a snapshot of the tree as it is, so that the logs can be cut there. The
+   * chain stays until the cut, so a start before that still misses the later proposals.
+   *
+   * @param done gets the failure of the snapshot; not called after `close`, or a later call
+   */
+  rescueBeforeCut(done: DiskDone): void {
+    const finish: DiskDone = (error) => {
+      if (error === null) this.#rescue.finish(this.needed.all);
+      done(error);
+    };
+    this.files.whenDurable(() => {
+      if (this.isWritingSnapshot) this.#onRescued = () => this.rescueBeforeCut(done);
+      else if (!this.#canSnapshot || !this.#rescue.prepare()) done(null);
+      else if (this.needed.hasSnapshotAt(this.#state.lastProcessedZxid)) finish(null);
+      else {
+        this.#onRescued = finish;
+        const hasBegun = this.beginSnapshot();
+        assert(hasBegun, 'no other snapshot is being written');
+      }
+    });
+  }
+
+  /** Like `checkFiles`, after the last `close`. Calls `done` when the snapshot has ended. */
   saveTree(done: () => void): void {
     const snapshots = this.#snapshots;
     if (snapshots === null || this.#log !== null || !this.#wasTreeExact) return done();
@@ -384,7 +414,7 @@ export class ReplicaStorage {
     this.#rescue.cancel();
     this.#closing = [done];
     // Cancelling a snapshot also cancels the replacement of the old files by it.
-    this.#adoption = null;
+    this.#adoption = this.#onRescued = null;
     const closed: DiskDone = (error) =>
       this.files.whenDurable(() => {
         const waiters = this.#closing ?? [];
@@ -403,19 +433,26 @@ export class ReplicaStorage {
    * Begins to cut the closed log after `zxid`. When `files` is idle, call `reload`, or `open` if
    * the database has nothing that is cut.
    *
+   * @param keepsTree whether the tree has nothing that is cut
    * @returns why it cannot be cut there, for `giveUp`; else null
    */
-  truncate(zxid: Zxid): StorageError | null {
+  truncate(zxid: Zxid, keepsTree: boolean): StorageError | null {
     assert(this.#log === null, 'a log is closed before it is cut');
     const { disk } = this.#ports;
     const { snapshots, logs } = this.#mustHaveDirectories();
+    // The tree of a former leader can be at the start of its epoch. A snapshot of it stays, because
+    // the older ones may be lost.
+    const treeZxid = this.#state.lastProcessedZxid;
+    const isSaved = keepsTree && treeZxid > zxid && this.needed.hasSnapshotAt(treeZxid);
+    assert(!isSaved || counterOf(asZxid(treeZxid)) === 0, 'no applied transaction is cut', zxid);
     try {
-      const point = cutPoint(disk, snapshots, logs, zxid);
+      const point = isSaved ? asZxid(treeZxid) : cutPoint(disk, snapshots, logs, zxid);
+      const endZxid = isSaved ? Math.max(zxid, this.history.keeper.chain.startZxid) : point;
       this.history.beforeCut(zxid);
       this.history.changeLater((changer) => {
-        truncateLog(disk, snapshots, logs, point, changer);
+        truncateLog(disk, snapshots, logs, point, changer, isSaved);
         // `files` gets the changes of this action afterwards, and none if the log cannot be cut.
-        this.history.keeper.beforeCut(point, this.files);
+        this.history.keeper.beforeCut(asZxid(endZxid), this.files);
       });
       this.needed.onCut();
       return null;
@@ -466,7 +503,8 @@ export class ReplicaStorage {
     const { dataDir, dataLogDir } = this.#config;
     const directories = this.#mustHaveDirectories();
     const zxid = asZxid(this.#state.lastProcessedZxid);
-    const isOther = this.isDistrusted || sharedZxid === 0;
+    // The chain of incomplete files stays until they are replaced, so that a start misses the rest.
+    const isOther = this.isDistrusted || sharedZxid === 0 || this.findLoss();
     if (!isOther) {
       this.history.beforeCut(zxid);
       this.history.keeper.beforeAdoption(this.files);
@@ -534,10 +572,11 @@ export class ReplicaStorage {
   }
 
   #endSnapshot(error: DiskError | null): void {
-    const onSaved = this.#onSaved;
-    this.#onSaved = null;
+    const [onSaved, onRescued] = [this.#onSaved, this.#onRescued];
+    this.#onSaved = this.#onRescued = null;
     onSaved?.();
     this.#endAdoption(error);
+    onRescued?.(error);
   }
 
   #endAdoption(error: DiskError | null): void {

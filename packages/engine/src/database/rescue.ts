@@ -50,7 +50,7 @@ export class Rescue {
    * @returns whether a file is lost, and new ones can be written
    */
   prepare(): boolean {
-    if (!this.#findLoss()) return false;
+    if (!this.findLoss()) return false;
     const [disk, { history }] = [this.#disk, this.#replica];
     return this.#attempt(() => {
       for (const [path, device] of this.#devices) {
@@ -106,7 +106,7 @@ export class Rescue {
         remains.map(({ path }) => path),
       );
       // Until the files are complete, a directory without its record keeps a start from using them.
-      if (!history.files.isBusy && !this.#findLoss()) history.rewrite();
+      if (!history.files.isBusy && !this.findLoss()) history.rewrite();
     });
   }
 
@@ -116,7 +116,8 @@ export class Rescue {
     this.#replica.notice('files not replaced', text);
   }
 
-  #findLoss(): boolean {
+  /** Looks at the needed files, reports new losses, and returns whether one is lost. */
+  findLoss(): boolean {
     const { needed } = this.#replica;
     const lost = needed.check();
     if (lost.length > 0) this.#replica.notice('files lost', lostText(lost));

@@ -23,6 +23,7 @@ export interface TruncatedLog {
  * newest first, so that a crash leaves no gap. Snapshots newer than `zxid`, which Java keeps, would
  * bring the cut transactions back; they go first.
  *
+ * @param isSaved whether a snapshot at `zxid` is known to have the state that stays
  * @throws StorageError `truncateImpossible` when `zxid` is neither in the logs nor that of a
  *   snapshot, or when no snapshot is as old
  */
@@ -32,10 +33,11 @@ export function truncateLog(
   logDirectory: string,
   zxid: Zxid,
   changer: DiskChanger = disk,
+  isSaved = false,
 ): TruncatedLog {
   const snapshots = listSnapshots(disk, snapshotDirectory).reverse();
   const older = snapshots.some((snapshot) => snapshot.zxid <= zxid);
-  if (!older || !canCutAfter(disk, snapshotDirectory, logDirectory, zxid)) {
+  if (!older || !(isSaved || canCutAfter(disk, snapshotDirectory, logDirectory, zxid))) {
     throw impossible(logDirectory, zxid, older);
   }
   const laterSnapshots = snapshots.filter((file) => file.zxid > zxid);

@@ -134,7 +134,7 @@ export const mutants: readonly Mutant[] = [
     fault: 'TRUNC reloads the database without truncating the log',
     detectedBy: { script: 'synchronisation.test.ts', test: 'ZOOKEEPER-3701:' },
     file: 'engine/database/replica-storage.js',
-    find: 'truncateLog(disk, snapshots, logs, point, changer)',
+    find: 'truncateLog(disk, snapshots, logs, point, changer, isSaved)',
     replace: 'point',
   },
   {

@@ -53,8 +53,8 @@ export const storageMutants: readonly Mutant[] = [
       test: 'one TRUNC removes what only a former leader has, also from a separate dataLogDir',
     },
     file: 'engine/database/replica-storage.js',
-    find: 'truncateLog(disk, snapshots, logs, point, changer)',
-    replace: 'truncateLog(disk, snapshots, snapshots, point, changer)',
+    find: 'truncateLog(disk, snapshots, logs, point, changer, isSaved)',
+    replace: 'truncateLog(disk, snapshots, snapshots, point, changer, isSaved)',
   },
   {
     name: 'hole-is-sent',

@@ -12,6 +12,8 @@
  *   earlier roles are applied if the leader has them.
  * - A cut of such proposals leaves the tree and the held connections alone. Any other cut loads the
  *   files again.
+ * - If files are lost, the proposals that stay may be in memory alone. They are applied and saved
+ *   before the cut, while the log is open: a role that ends meanwhile leaves the tree and the vote.
  */
 import { assert, asZxid, counterOf, type Zxid } from '@meerkat/protocol';
 import { storedItemBytesMax } from '../../base/limits.ts';
@@ -42,7 +44,7 @@ export interface TakeoverEvents {
 type Stage =
   /** Waits for DIFF, TRUNC or SNAP. */
   | 'awaited'
-  /** Closes the log before a cut or a snapshot, cuts it, or creates a database. */
+  /** Saves the tree, closes the log before a cut or a snapshot, cuts it, or creates a database. */
   | 'clearing'
   | Receiving
   /** Completes the file of the snapshot, and replaces the others by it. */
@@ -132,8 +134,7 @@ export class HistoryTakeover implements TimerListener {
         this.#fail({ code: 'syncInvalid', sync: 'TRUNC', zxid });
       } else {
         this.#kind = 'TRUNC';
-        const digest = readTruncDigest(packet);
-        this.#closeLog(() => this.#context.attempt(() => this.#truncate(zxid, digest)));
+        this.#beginCut(zxid, readTruncDigest(packet));
       }
     } else if (type === PacketType.snap) {
       if (zxid < 0) this.#fail({ code: 'syncInvalid', sync: 'SNAP', zxid });
@@ -199,8 +200,8 @@ export class HistoryTakeover implements TimerListener {
   }
 
   /** Returns false if the takeover has failed. */
-  #applyProposals(): boolean {
-    if (this.#context.applyProposals()) return true;
+  #applyProposals(zxidMax?: Zxid): boolean {
+    if (this.#context.applyProposals(zxidMax)) return true;
     this.#fail({ code: 'treeDifferent', zxid: this.#context.applier.differingZxid });
     return false;
   }
@@ -222,12 +223,27 @@ export class HistoryTakeover implements TimerListener {
   }
 
   /** @param digest digest of the leader's tree at `zxid`; null when it is unknown */
+  #beginCut(zxid: Zxid, digest: TreeDigest | null): void {
+    const { storage } = this.#context;
+    const cut = (): void =>
+      this.#closeLog(() => this.#context.attempt(() => this.#truncate(zxid, digest)));
+    if (!this.#cutsOnlyProposals(zxid) || !storage.findLoss()) return cut();
+    if (!this.#applyProposals(zxid)) return;
+    assert(this.#cutsOnlyProposals(zxid), 'the tree has no proposal that is cut', zxid);
+    this.#stage = 'clearing';
+    storage.rescueBeforeCut((error) => {
+      if (this.#stage !== 'clearing') return;
+      if (error === null) cut();
+      else this.#fail({ code: 'historyNotWritten', cause: error.message });
+    });
+  }
+
   #truncate(zxid: Zxid, digest: TreeDigest | null): void {
     const { storage, hold } = this.#context;
     const keepsTree = this.#cutsOnlyProposals(zxid);
     if (!keepsTree) hold.abandon('history');
     this.#isMemoryStale = true;
-    const error = storage.truncate(zxid);
+    const error = storage.truncate(zxid, keepsTree);
     if (error !== null) {
       this.#replaceTree(() => storage.giveUp(error));
       return this.#checkCut(zxid, digest);

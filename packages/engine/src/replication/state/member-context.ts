@@ -171,14 +171,15 @@ export class MemberContext implements MemberServices {
    * Applies the proposals of earlier roles (`ZKDatabase.fastForwardDataBase`). Call it when a
    * leader's history has them: that of its own epoch, or the one that a DIFF or TRUNC continues.
    *
+   * @param zxidMax the last one to apply, if a TRUNC is about to cut the others
    * @returns false if the tree contradicts their digests, so that the files have to be loaded again
    */
-  applyProposals(): boolean {
+  applyProposals(zxidMax: number = Infinity): boolean {
     const { recent, applier, hold } = this;
     if (recent.outstandingCount === 0) return true;
     assert(!this.intake.isServing, 'no client sees the proposals of an earlier role');
     assert(this.isSettled, 'the proposals of an earlier role are durable', this.durableZxid);
-    while (recent.outstandingCount > 0) {
+    while (recent.outstandingCount > 0 && recent.zxidOf(recent.committedEnd) <= zxidMax) {
       const number = recent.committedEnd;
       const block = recent.blockOf(number);
       const [start, end] = [recent.bodyStart(number), recent.bodyEnd(number)];
