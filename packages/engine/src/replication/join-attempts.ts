@@ -22,7 +22,8 @@ export class JoinAttempts {
    */
   newLearner(leader: number, isObserver: boolean, snapshotEpoch: number | null = null): Learner {
     const { ensemble, view, joinTimeout, trust } = this.#context;
-    // A leader may need a former voter before any follower serves.
+    // A leader may need a former voter before any follower serves, and only the leader knows what
+    // that one may have committed early.
     this.masterId =
       isObserver && ensemble.observerMasterPort !== 0 && !trust.isFormerVoter(ensemble.myId)
         ? this.#masters.next(votersOf(view.current.config), leader, joinTimeout.failedRoles)

@@ -1,10 +1,13 @@
 /** The rules of `early-commits.ts`, one at a time. The seeds with `earlyCommits` combine them. */
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
+import { formatQuorumConfig } from '@meerkat/engine';
 import { ErrorCode, OpCode } from '@meerkat/protocol';
 import { ScriptedCluster, type ScriptedClusterOptions } from '../ensemble/scripted-cluster.ts';
 import type { EnsembleMember } from '../members/ensemble-member.ts';
 import { create, exists, onPath } from '../model/operations.ts';
+import { create as modelCreate } from '../model/plain-requests.ts';
+import { join, withSpare } from '../testing/membership-steps.ts';
 import { served } from '../testing/wrong-disks.ts';
 
 const oneWayMs = 10;
@@ -187,4 +190,56 @@ test('an observer gets early commits from its master, and they survive the leade
   cluster.until(() => cluster.world.leader !== undefined && observer.epoch > 1);
   cluster.untilServing([...cluster.others(leader), observer]);
   assert.deepEqual(served(cluster, '/a'), [1, 2, 4]);
+});
+
+/** Lets `near` commit a write that only the leader has too, and starts it again as an observer. */
+function withRestartedObserver(isReconfigured: boolean) {
+  const world = running({
+    ...withSpare,
+    spares: isReconfigured ? 1 : 0,
+    observerMasters: true,
+    // An observer master waits for the shorter of the two, and the leader for its quorum's disks.
+    ensemble: (id) => ({ initLimitTicks: id === 1 ? 10 : 3, syncLimitTicks: 20 }),
+  });
+  const { cluster, leader, near, far } = world;
+  if (isReconfigured) join(cluster, 'observer');
+  const client = cluster.client(1, near, 30_000);
+  const lines = formatQuorumConfig(contextOf(near).membership.current);
+  far.syncMs = 8 * cluster.tickTimeMs;
+  client.submit([modelCreate('/a')]);
+  cluster.until(() => contextOf(leader).recent.outstandingCount === 1);
+  cluster.fabric.setBlocked(near.host, leader.host, true);
+  cluster.advance(50);
+  assert.equal(client.successes, 1);
+  const zxid = near.lastProcessedZxid;
+  cluster.crash([near]);
+  cluster.fabric.endFor(leader.host, near.host);
+  cluster.fabric.setBlocked(near.host, leader.host, false);
+  const edited = lines.replace(new RegExp(`(${near.host}:\\S+):participant`), '$1:observer');
+  cluster.giveLines(near, edited);
+  if (isReconfigured) near.files.write(near.disk, edited);
+  cluster.world.start(near);
+  return { ...world, zxid };
+}
+
+function contextOf({ replica }: EnsembleMember) {
+  return replica?.member?.context ?? assert.fail('the member runs');
+}
+
+for (const when of ['', ' after a reconfiguration']) {
+  test(`a follower that restarts as an observer${when} takes its early commit to the leader`, () => {
+    const { cluster, leader, near, zxid } = withRestartedObserver(when !== '');
+    cluster.untilServing([near]);
+    assert.equal(near.replica?.member?.learnerMasterId, leader.id);
+    assert.deepEqual([near.lastProcessedZxid, leader.lastProcessedZxid], [zxid, zxid]);
+  });
+}
+
+test('an observer master lets a voter that observes wait until it has its early commit', () => {
+  const { cluster, near, far, zxid } = withRestartedObserver(false);
+  // ZooKeeper knows no former voters, and so connects to an observer master.
+  contextOf(near).trust.isFormerVoter = () => false;
+  cluster.untilServing([near]);
+  assert.equal(near.replica?.member?.learnerMasterId, far.id);
+  assert.equal(near.lastProcessedZxid, zxid);
 });

@@ -14,7 +14,8 @@
  *    that follow an unanswered sync or revalidation.
  * 4. **A voter that joins again gets a history with all that it may have committed.** So it waits
  *    until the leader has committed that. If it has kept its files, its log acknowledges the offers
- *    that it has, and voids the others.
+ *    that it has, and voids the others. That also holds if it returns as an observer: it then joins
+ *    the leader (`JoinAttempts`), and no `ObserverMaster` cuts its transactions of the epoch.
  * 5. **A linearizable read on the leader waits** until the earlier offers are committed. A sync
  *    waits for all earlier proposals anyway.
  * 6. **A failed leader counts its offers as committed** when it votes (`Backoff`).

@@ -3,7 +3,15 @@
  * history, forwards commits to them, and passes the requests of their clients on to the leader as
  * its own.
  */
-import { assert, asZxid, counterOf, JuteWriter, makeZxid, type Zxid } from '@meerkat/protocol';
+import {
+  assert,
+  asZxid,
+  counterOf,
+  epochOf,
+  JuteWriter,
+  makeZxid,
+  type Zxid,
+} from '@meerkat/protocol';
 import type { TimerListener } from '../../base/ports.ts';
 import type { ListenFailure } from '../../base/role-end-reason.ts';
 import type { QuorumConfig } from '../../quorum/quorum-config.ts';
@@ -189,12 +197,13 @@ export class ObserverMaster implements LearnerMasterRole, TimerListener {
    */
   onTimer(): void {
     assert(!this.master.isClosed, 'the timer ends with the role');
-    const { clock, runningClock, timeouts, state } = this.#context;
+    const { clock, runningClock, timeouts, state, view } = this.#context;
     this.#timer = clock.startTimer(timeouts.pingMs, this, 0);
     const waitMs = Math.min(timeouts.syncLimitMs, timeouts.initLimitMs);
     for (const link of this.#ahead) {
-      // The observer's transactions beyond this follower's were not committed, so they are
-      // truncated.
+      // A voter that has restarted as an observer may have one of the two copies of a commit.
+      if (view.isVoter(link.sid) && epochOf(link.peerLastZxid) === this.#epoch) continue;
+      // No quorum counts the other transactions beyond this follower's, so they are truncated.
       if (runningClock.ageMs(link.contact.heardMs) >= waitMs) this.#synchronise(link);
     }
     this.#reportPublicObserver();
