@@ -22,6 +22,7 @@ export const crowdScenarios = { crowd, 'crowd-idle': crowdIdle, 'crowd-page': cr
 /** @type {Configuration['timeoutsMs']} */
 export const usualTimeoutsMs = [10_000, 18_000];
 export const usualCores = 0.25;
+const largestTlsCrowd = 20_000;
 const candidates = systems.filter(({ hasSessions }) => hasSessions);
 /** For files, other members, lock holders, and the uneven spread of the sessions that move. */
 const spareDescriptors = 1000;
@@ -31,9 +32,10 @@ async function crowd(settings) {
   const { sizes = [1000, 10_000], transports = ['plain', 'tls'] } = settings;
   const { limits = [0, usualCores] } = settings;
   const chosen = choose('--rows', rows, settings.rows);
-  const plans = configurationsOf(sizes, transports, limits, usualTimeoutsMs).map(
-    (configuration) => ({ configuration, rows: chosen }),
-  );
+  const configurations = configurationsOf(sizes, transports, limits, usualTimeoutsMs);
+  if (settings.sizes === undefined && transports.includes('tls') && fits(largestTlsCrowd, 2))
+    configurations.push(...configurationsOf([largestTlsCrowd], ['tls'], limits, usualTimeoutsMs));
+  const plans = configurations.map((configuration) => ({ configuration, rows: chosen }));
   await run(plans, settings, 'crowd');
 }
 

@@ -8,6 +8,7 @@ import { track } from '../../tests/dist/harness/child-processes.js';
  * Counts of sessions, and figures since the command `begin`.
  * @typedef {object} LoadState
  * @property {number} lost
+ * @property {number} lostCurator those of them with Curator's rules
  * @property {number} away not lost, but without a connection
  * @property {number} waiting with a request in flight
  * @property {number} owing
@@ -59,6 +60,7 @@ export class Load {
     );
     return states.reduce((one, other) => ({
       lost: one.lost + other.lost,
+      lostCurator: one.lostCurator + other.lostCurator,
       away: one.away + other.away,
       waiting: one.waiting + other.waiting,
       owing: one.owing + other.owing,

@@ -74,6 +74,7 @@ export async function measureRow(stage, row, seconds) {
     ...outcome,
     elections: stage.epoch - epoch,
     lost: after.lost + after.away,
+    lostCurator: after.lostCurator,
     lostHolderTimeoutsMs: holders.lostTimeoutsMs,
     disconnects: after.disconnects + holders.disconnects,
     twoHoldersMs: holders.twoHoldersMs,

@@ -1,5 +1,5 @@
-// Holds thousands of sessions with the timing of ZooKeeper's Java client, for bench/crowd. Written
-// in C because it shares the machine with the members.
+// Holds thousands of sessions for bench/crowd, a third each with the timing of ZooKeeper's Java
+// client, of kazoo and of Curator. Written in C because it shares the machine with the members.
 //
 //   crowd <PEM file with key and certificate, or -> <sessions> <timeout ms> <other timeout ms>
 //         <port of 127.0.0.1>...
@@ -26,6 +26,7 @@
 #include "bare_tls.h"
 
 enum { PAUSE_MS = 1000, PING_MS_MAX = 10000, SCAN_MS = 20, GATHERED_AT_ONCE = 100 };
+enum { BACKOFF_MS_MIN = 100, BACKOFF_MS_MAX = 60000 };
 enum { EVENTS_MAX = 128, MEMBERS_MAX = 7, ADDRESSES = 250, BUCKETS = 2000 };
 enum { EXISTS = 3, GET_DATA = 4, GET_CHILDREN = 8, SYNC = 9, PING = 11, SET_WATCHES = 101 };
 enum { EVENT_XID = -1, PING_XID = -2, SET_WATCHES_XID = -8 };
@@ -44,11 +45,17 @@ static const struct { int type; const char *path; } requests[] = {
 
 struct session {
   enum { LOST, PAUSING, DIALLING, HANDSHAKING, CONNECTING, CONNECTED } state;
+  enum { JAVA, KAZOO, CURATOR, LIBRARIES } library;
   int fd, timeout_ms, xid;
   // The member that it tries, the last one that has answered, and the step to the next one.
   int member, last_member, step;
   // `due_ms` is the end of the pause or of the attempt to connect.
   double due_ms, heard_ms, sent_ms, asked_ms;
+  // When a member has last accepted its TCP connection, and when it has lost its last connection.
+  double accepted_ms, left_ms;
+  // Of kazoo: the members that are left in its round, and the pause after that round.
+  int untried;
+  double backoff_ms;
   // The request that it repeats, the one that it has to get answered, and the one in flight.
   enum request loop, owed, sent;
   enum { NOTHING, EVENT, CONNECTION } owed_after;
@@ -155,6 +162,7 @@ static void dial(struct session *session) {
 
 static void hang_up(struct session *session) {
   if (session->state >= DIALLING) close(session->fd);
+  if (session->state == CONNECTED) session->left_ms = now_ms;
   if (session->state == CONNECTED && !session->is_victim) figures.disconnects++;
   if (session->owed_after == CONNECTION) session->owed_after = NOTHING;
   session->sent = NONE;
@@ -168,9 +176,24 @@ static void lose(struct session *session) {
   session->loop = session->owed = NONE;
 }
 
+// As in kazoo's ConnectionHandler and KazooRetry: each round has a new order, and no pause within
+// it. The pause between two rounds doubles, and varies by 40 %.
+static void try_next_as_kazoo(struct session *session) {
+  session->member = (session->member + session->step) % member_count;
+  session->due_ms = now_ms;
+  if (session->untried-- > 0) return;
+  double pause_ms = session->backoff_ms * (60 + random() % 81) / 100;
+  session->due_ms += pause_ms;
+  session->backoff_ms = fmin(2 * pause_ms, BACKOFF_MS_MAX);
+  session->member = random() % member_count;
+  session->step = 1 + random() % (member_count - 1);
+  session->untried = member_count - 1;
+}
+
 // As in ClientCnxn and StaticHostProvider: a random pause, and a second more after each round.
 static void try_next_member(struct session *session) {
   hang_up(session);
+  if (session->library == KAZOO) return try_next_as_kazoo(session);
   session->member = (session->member + session->step) % member_count;
   session->due_ms = now_ms + random() % PAUSE_MS;
   if (session->member == session->last_member) session->due_ms += PAUSE_MS;
@@ -183,6 +206,7 @@ static void on_connect_response(struct session *session) {
   memcpy(session->identity, session->head + 12, IDENTITY_BYTES);
   session->state = CONNECTED;
   session->last_member = session->member;
+  session->backoff_ms = BACKOFF_MS_MIN;
   if (session->is_watching) send_watches(session);
 }
 
@@ -253,6 +277,10 @@ static void read_tls(struct session *session) {
 
 static void on_ready(struct session *session) {
   if (session->state > DIALLING) return session->tls ? read_tls(session) : read_plain(session);
+  int error = 0;
+  getsockopt(session->fd, SOL_SOCKET, SO_ERROR, &error, &(socklen_t){sizeof error});
+  if (error != 0) return try_next_member(session);
+  session->accepted_ms = now_ms;
   epoll_ctl(poller, EPOLL_CTL_MOD, session->fd, &(struct epoll_event){EPOLLIN, {session}});
   if (!session->tls) return send_connect_request(session);
   session->tls->fd = session->fd;
@@ -265,6 +293,14 @@ static int is_overdue(const struct session *session) {
   return session->state >= DIALLING && now_ms > session->due_ms;
 }
 
+// Java counts from the last message or TCP connection (ClientCnxn). Curator also counts from the
+// disconnect (ConnectionStateManager). kazoo never gives up.
+static int gives_up(const struct session *session) {
+  if (session->library == KAZOO) return 0;
+  if (session->library == CURATOR && now_ms > session->left_ms + session->timeout_ms) return 1;
+  return now_ms > fmax(session->heard_ms, session->accepted_ms) + session->timeout_ms * 4 / 3;
+}
+
 static void check_times(struct session *session) {
   // An answer that waits in the socket is a delay of this program, not of the member.
   if (session->state > DIALLING && is_overdue(session)) on_ready(session);
@@ -274,7 +310,7 @@ static void check_times(struct session *session) {
     byte frame[12];
     send_frame(session, frame, put(put(frame + 4, 4, PING_XID), 4, PING));
   } else if (session->state != LOST) {
-    if (now_ms > session->heard_ms + session->timeout_ms * 4 / 3) lose(session);
+    if (gives_up(session)) lose(session);
     else if (session->state == PAUSING && now_ms >= session->due_ms) dial(session);
   }
 }
@@ -288,9 +324,11 @@ static void send_home(struct session *session) {
     memset(session->identity, 0, IDENTITY_BYTES);
     put(session->identity + 8, 4, 16);
     session->zxid = session->is_watching = 0;
-    session->heard_ms = now_ms;
+    session->heard_ms = session->left_ms = now_ms;
   }
   hang_up(session);
+  session->backoff_ms = BACKOFF_MS_MIN;
+  session->untried = member_count - 1;
   session->member = session->last_member = home_of(session);
   dial(session);
 }
@@ -314,17 +352,19 @@ static double percentile_ms(double share) {
 }
 
 static void print_figures(void) {
-  int lost = 0, away = 0, waiting = 0, owing = 0, astray = 0;
+  int lost = 0, lost_curator = 0, away = 0, waiting = 0, owing = 0, astray = 0;
   for (struct session *session = sessions; session < sessions + session_count; session++) {
     lost += session->state == LOST;
+    lost_curator += session->state == LOST && session->library == CURATOR;
     away += session->state != LOST && session->state != CONNECTED;
     waiting += session->sent != NONE;
     owing += session->owed != NONE;
     astray += is_astray(session);
   }
-  printf("{\"lost\":%d,\"away\":%d,\"waiting\":%d,\"owing\":%d,\"astray\":%d,\"disconnects\":%ld,"
+  printf("{\"lost\":%d,\"lostCurator\":%d,", lost, lost_curator);
+  printf("\"away\":%d,\"waiting\":%d,\"owing\":%d,\"astray\":%d,\"disconnects\":%ld,"
          "\"replies\":%ld,\"p99Ms\":%.2f,\"slowestMs\":%.2f,\"paidAgoMs\":%.0f,\"cpuMs\":%.0f}\n",
-         lost, away, waiting, owing, astray, figures.disconnects, figures.replies,
+         away, waiting, owing, astray, figures.disconnects, figures.replies,
          percentile_ms(0.99), percentile_ms(1), now_ms - figures.last_paid_ms,
          read_ms(CLOCK_PROCESS_CPUTIME_ID));
 }
@@ -382,6 +422,7 @@ int main(int argc, char **argv) {
   sessions = calloc(session_count = atoi(argv[2]), sizeof *sessions);
   for (int i = 0; i < session_count; i++) {
     sessions[i].timeout_ms = atoi(argv[3 + i / member_count % 2]);
+    sessions[i].library = i / member_count / 2 % LIBRARIES;
     sessions[i].step = 1 + random() % (member_count - 1);
     if (has_tls) sessions[i].tls = calloc(1, sizeof(struct tls));
   }
