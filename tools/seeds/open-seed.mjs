@@ -29,7 +29,7 @@ async function openSeed(args) {
     return 2;
   }
   const [unknown] = Object.entries(values).filter(([name, value]) => {
-    return value && ['files', 'strict', 'without'].includes(name);
+    return value && ['files', 'handshakes', 'strict', 'without'].includes(name);
   });
   if (unknown !== undefined) {
     console.error(`The seed player has no option --${unknown[0]}. Omit it, or omit --open.`);

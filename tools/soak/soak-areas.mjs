@@ -48,6 +48,7 @@ const seriesBudgets = {
   LIVENESS_SEEDS: { seconds: 60, count: 500 },
   HARM_SEEDS: { seconds: 30, count: 1600 },
   CROWD_SEEDS: { seconds: 30, count: 400 },
+  HANDSHAKE_SEEDS: { seconds: 15, count: 100 },
   BACKUP_SEEDS: { seconds: 40, count: 60 },
   SUBTREE_SEEDS: { seconds: 30, count: 300 },
   RECIPE_SIMULATION_SEEDS: { seconds: 40, count: 500 },

@@ -110,6 +110,7 @@ const shares = {
   STANDALONE_SEEDS: { quick: '1..2', integration: '3..5' },
   HARM_SEEDS: { quick: '1..17', integration: '18..96' },
   CROWD_SEEDS: { quick: '1..8', integration: '9..32' },
+  HANDSHAKE_SEEDS: { quick: '1..3', integration: '4..9' },
   LIVENESS_SEEDS: { quick: '1..3', integration: '4..30' },
   BACKUP_SEEDS: { quick: '1..2', integration: '3..5' },
   SUBTREE_SEEDS: { quick: '1..2', integration: '1..10' },

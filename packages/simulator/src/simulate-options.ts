@@ -16,6 +16,7 @@ export const simulateOptions = {
   liveness: { type: 'boolean', default: false },
   harm: { type: 'boolean', default: false },
   crowd: { type: 'boolean', default: false },
+  handshakes: { type: 'boolean', default: false },
   subtree: { type: 'boolean', default: false },
   files: { type: 'boolean', default: false },
   recipes: { type: 'boolean', default: false },

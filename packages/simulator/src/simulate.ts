@@ -31,6 +31,7 @@ npm run simulate -- --seeds 1000 --from K  runs many, with a line for each that 
   --liveness                               permanent faults outside of a healthy quorum, which has to serve in time
   --harm                                   one fault, which may cost no session, election or time needlessly
   --crowd                                  the same for more input than a member can handle, and for late timers
+  --handshakes                             hundreds of clients that return through handshakes which take time
   --files                                  files that another program takes from running and stopped servers
   --strict                                 without the allowances for known faults
   --without ID,ID                          without these allowances of packages/simulator/src/allowances/
@@ -66,14 +67,23 @@ function runWithFault(name: string): number {
 
 function chosenSimulation(): SimulationOptions {
   const { recipe, hashes } = values;
-  const flags = ['liveness', 'harm', 'crowd', 'subtree', 'backup', 'files', 'recipes'] as const;
+  const flags = [
+    'liveness',
+    'harm',
+    'crowd',
+    'handshakes',
+    'subtree',
+    'backup',
+    'files',
+    'recipes',
+  ] as const;
   const flag = flags.find((name) => values[name]);
   const kind = flag ?? (recipe === undefined ? 'ensemble' : 'recipes');
   // Refuses an unknown name once, instead of in each seed.
   if (recipe !== undefined) factoryOf(recipe);
   if (hashes && kind !== 'ensemble') {
     throw new Error(
-      'Cannot simulate: --hashes is only for ensembles, without recipes, backups, subtrees, --files, --liveness, --harm or --crowd',
+      'Cannot simulate: --hashes is only for ensembles, without recipes, backups, subtrees, --files, --liveness, --harm, --crowd or --handshakes',
     );
   }
   const withheld = withheldBy(values);

@@ -568,6 +568,19 @@ export const restoredWatchLimits = {
   nextListMs: 500,
 } as const;
 
+/** The grace for clients that wait for their handshakes (`ReturningCrowd`). All times are in ms. */
+export const crowdLimits = {
+  /** The time from the accept to the connect request from which a client has waited. */
+  waitedMsMin: 500,
+  /** For how long each such client that resumes a session counts. */
+  countedMs: 500,
+  /** The sum of these times from which they are a crowd, and its limit. */
+  crowdMsMin: 2000,
+  crowdMsMax: 4000,
+  /** The longest time that a silent session lives beyond its timeout. */
+  graceMsMax: 120_000,
+} as const;
+
 /** Limits for a change between public and secret session passwords. */
 export const passwordLimits = {
   /** Connections that a member closes per second. Each costs a handshake, up to 3 ms with TLS. */

@@ -204,10 +204,12 @@ export class ClientIntake implements ReplySink, DispatchHost, OpeningHost, Reply
     }
   }
 
-  onOpened(id: ConnectionId, { address, port, secure, identities = [] }: OpenedClient): void {
+  onOpened(id: ConnectionId, client: OpenedClient): void {
+    const { address, port, secure, identities = [], waitedMs = 0 } = client;
     const openedMs = this.#host.clock.monotonicMs();
     this.ruleEnforcement.refresh(this.#host.clock.wallMs());
     const connection = this.connections.add({ id, address, port, secure, openedMs });
+    connection.admissionMs = Math.round(waitedMs);
     this.requiredIdentity.add(connection);
     if (this.#state.audit?.isBlocking === true) {
       return this.refuse(connection, 'audit-overflow', 'the audit log does not keep up');

@@ -131,11 +131,21 @@ export class SessionOpening {
       return this.#host.refuse(connection, 'throttled', 'too many sessions are being created');
     }
     if (outcome.kind !== 'new') this.#host.counters.connectionRevalidations++;
-    if (outcome.kind === 'asked') connection.connectRequest = new Uint8Array(frame);
+    if (outcome.kind === 'renewed') this.#countReturn(connection, outcome.session);
+    if (outcome.kind === 'asked') {
+      this.#countReturn(connection, this.#state.sessions.get(outcome.idHi, outcome.idLo));
+      connection.connectRequest = new Uint8Array(frame);
+    }
     if (outcome.kind === 'new') this.#createSession(connection);
     else if (outcome.kind === 'renewed') this.#renew(connection, outcome.session);
     else if (outcome.kind === 'asked') this.#revalidate(connection, outcome.idHi, outcome.idLo);
     else this.#answerExpired(connection);
+  }
+
+  /** @param session the one whose password the client has shown */
+  #countReturn({ admissionMs }: ClientConnection, session: Session | undefined): void {
+    if (session?.closing === false)
+      this.#state.sessions.crowd.onResumed(admissionMs, this.#host.clock.nowMs);
   }
 
   #answerExpired(connection: ClientConnection): void {

@@ -1,3 +1,4 @@
+import { crowdLimits } from '../base/limits.ts';
 import { defaultThresholds, type Thresholds } from '../base/thresholds.ts';
 import type { Session, SessionReporter } from './session.ts';
 import type { SessionTable } from './session-table.ts';
@@ -13,6 +14,7 @@ export class SessionExpirer {
   readonly #limits: Thresholds;
   /** The time of the previous beat if it has left sessions behind, otherwise null. */
   #unfinishedMs: number | null = null;
+  #startMs = 0;
 
   /**
    * @param beatMs interval of `beat`, ms
@@ -32,6 +34,7 @@ export class SessionExpirer {
 
   /** Gives every session its full timeout again, after the server has started. */
   start(nowMs: number): void {
+    this.#startMs = nowMs;
     this.#sessions.expiry.start(nowMs, this.#beatMs);
     for (const session of this.#sessions.all()) {
       this.#sessions.expiry.touch(session, nowMs, session.timeoutMs);
@@ -57,12 +60,19 @@ export class SessionExpirer {
     for (let i = 0; i < count; i++) {
       const session = this.#sessions.expiry.takeExpired(nowMs);
       if (session === null) return false;
-      const leftMs = leasedMs(session, nowMs);
+      const leftMs = Math.max(leasedMs(session, nowMs), this.#graceEndMs(session) - nowMs);
       if (leftMs > 0) this.#sessions.expiry.touch(session, nowMs, leftMs);
       else this.#expire(session);
     }
     this.#unfinishedMs = nowMs;
     return true;
+  }
+
+  /** Returns until when the client of a silent session may be waiting in a crowd. */
+  #graceEndMs({ heardMs, connectionTimeoutMs }: Session): number {
+    const silentSinceMs = Number.isNaN(heardMs) ? this.#startMs : heardMs;
+    const latestMs = silentSinceMs + crowdLimits.graceMsMax;
+    return Math.min(this.#sessions.crowd.seenMs, latestMs) + connectionTimeoutMs;
   }
 }
 

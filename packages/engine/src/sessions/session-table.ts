@@ -1,6 +1,7 @@
 import { assert } from '@meerkat/protocol';
 import { Tally } from '../base/tally.ts';
 import { ExpiryQueue } from './expiry-queue.ts';
+import { ReturningCrowd } from './returning-crowd.ts';
 import { Session } from './session.ts';
 import type { SessionObserver } from './session-observer.ts';
 
@@ -10,6 +11,7 @@ import type { SessionObserver } from './session-observer.ts';
  */
 export class SessionTable {
   readonly expiry: ExpiryQueue;
+  readonly crowd: ReturningCrowd = new ReturningCrowd();
   /** Receives the events of all sessions; null for none. */
   observer: SessionObserver | null = null;
   // The ids of one server share their upper half for minutes, so two levels avoid 64-bit keys.

@@ -48,7 +48,7 @@ export class Session {
   creator: string | null = null;
   /**
    * When its client was last heard, here or in a learner's report, monotonic ms; NaN if not since
-   * this replica began to serve. Only for explanations.
+   * this replica began to serve. For explanations, and for the limit of a crowd's grace.
    */
   heardMs: number = Number.NaN;
   /** Its expiry bucket, monotonic ms; 0 for none. */

@@ -56,6 +56,7 @@ const hiddenTypes: readonly number[] = [
   PacketType.leaseRound,
   PacketType.leaseReport,
   PacketType.leaseGrant,
+  PacketType.leaseCrowd,
 ];
 const sessionAndXidBytes = 12;
 const packetNames = namesByCode(PacketType);

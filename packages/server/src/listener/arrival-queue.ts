@@ -14,16 +14,13 @@ import type { Arrival } from '../runtime/accept-sockets.ts';
  */
 export class ArrivalQueue {
   readonly #clock: Pick<Clock, 'monotonicMs'>;
-  readonly #admit: (arrival: Arrival, portKind: PortKind) => void;
+  readonly #admit: Admit;
   /** Those whose first bytes have not been seen, in the order of arrival. */
   #silent: Waiting[] = [];
   /** The others, by `dueMs`. */
   #ranked: Waiting[] = [];
 
-  constructor(
-    clock: Pick<Clock, 'monotonicMs'>,
-    admit: (arrival: Arrival, portKind: PortKind) => void,
-  ) {
+  constructor(clock: Pick<Clock, 'monotonicMs'>, admit: Admit) {
     this.#clock = clock;
     this.#admit = admit;
   }
@@ -33,7 +30,8 @@ export class ArrivalQueue {
   }
 
   add(arrival: Arrival, portKind: PortKind): void {
-    this.#silent.push({ arrival, portKind, dueMs: this.#clock.monotonicMs() });
+    const acceptedMs = this.#clock.monotonicMs();
+    this.#silent.push({ arrival, portKind, acceptedMs, dueMs: acceptedMs });
   }
 
   /** Admits or drops connections for this time, but at least one. */
@@ -62,9 +60,9 @@ export class ArrivalQueue {
     this.#ranked = this.#ranked.filter(stays);
   }
 
-  #pass({ arrival, portKind }: Waiting): void {
+  #pass({ arrival, portKind, acceptedMs }: Waiting): void {
     if (arrival.hasEnded() && !isText(arrival.received)) arrival.close();
-    else this.#admit(arrival, portKind);
+    else this.#admit(arrival, portKind, acceptedMs);
   }
 
   /** A client writes only after it has connected, so its request may need a further look. */
@@ -91,9 +89,12 @@ export class ArrivalQueue {
   }
 }
 
+type Admit = (arrival: Arrival, portKind: PortKind, acceptedMs: number) => void;
+
 interface Waiting {
   readonly arrival: Arrival;
   readonly portKind: PortKind;
+  readonly acceptedMs: number;
   /** The time of its arrival; once it is ranked, plus its patience. */
   readonly dueMs: number;
 }

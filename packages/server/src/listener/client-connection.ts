@@ -31,6 +31,8 @@ export class ClientConnection {
   readonly port: number;
   /** The port that has accepted the connection. */
   readonly portKind: PortKind;
+  /** When the port has accepted it, monotonic ms; undefined for a stream within this process. */
+  readonly acceptedMs: number | undefined;
   phase: Phase = Phase.firstBytes;
   /** Number of bytes until the phase ends. */
   missingBytes = 4;
@@ -48,12 +50,15 @@ export class ClientConnection {
     this.stream = stream;
     this.address = peer.address;
     this.port = peer.port;
+    this.acceptedMs = peer.acceptedMs;
     this.portKind = peer.portKind;
   }
 }
 
 /** The origin of a connection. */
-export type ClientPeer = Pick<ClientConnection, 'address' | 'port' | 'portKind'>;
+export type ClientPeer = Pick<ClientConnection, 'address' | 'port' | 'portKind'> & {
+  readonly acceptedMs?: number | undefined;
+};
 
 /** Receives the events of the streams of all connections. */
 export interface ConnectionEvents {

@@ -24,10 +24,13 @@ const wordWithArgument = Buffer.from('stmk').readInt32BE(0);
 /** Records the events for a replica as text. */
 class Recorder implements ClientEvents {
   readonly events: string[] = [];
+  /** Of the last client. */
+  waitedMs = -1;
   #wake: () => void = () => {};
   onBytes: (connection: number, text: string) => void = () => {};
 
   onClientOpened(connection: number, info: ClientInfo): void {
+    this.waitedMs = info.waitedMs;
     this.#note(`opened ${connection} ${info.address}`);
   }
 
@@ -402,3 +405,13 @@ async function freePort(): Promise<number> {
   await once(server, 'close');
   return port;
 }
+
+test('the replica learns how long ago the connection of a client was accepted', async (t) => {
+  const { recorder, network, clock, client } = await setUp(t);
+  const socket = await client();
+  while (network.connections.size === 0) await new Promise((resolve) => setImmediate(resolve));
+  clock.advance(700);
+  socket.write(handshake(8));
+  await recorder.until('opened 1 127.0.0.1');
+  assert.equal(recorder.waitedMs, 700);
+});

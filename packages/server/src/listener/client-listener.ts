@@ -80,7 +80,7 @@ export class ClientListener {
     this.#log = log;
     this.#fallbacks = new Fallbacks(log);
     this.#connectionsMax = Math.max(1, descriptors - (tls?.descriptors ?? 0));
-    this.#arrivals = new ArrivalQueue(clock, (arrival, kind) => this.#open(arrival, kind));
+    this.#arrivals = new ArrivalQueue(clock, (...admitted) => this.#open(...admitted));
     const socketFor = (kind: PortKind): ListeningSocket =>
       new ListeningSocket(config, clock, log, {
         onArrival: (arrival) => this.#onArrival(arrival, kind),
@@ -196,7 +196,7 @@ export class ClientListener {
     return this.#arrivals.size > 0;
   };
 
-  #open(arrival: Arrival, portKind: PortKind): void {
+  #open(arrival: Arrival, portKind: PortKind, acceptedMs: number): void {
     const [socket, { received }] = [arrival.open(), arrival];
     const { remoteAddress, remotePort } = socket;
     if (remoteAddress === undefined || remotePort === undefined) {
@@ -214,7 +214,7 @@ export class ClientListener {
     this.#countByAddress.set(address, count + 1);
     this.#fallbacks.checkAccepted(socket);
     socket.setNoDelay(true).setKeepAlive(this.#config.tcpKeepAlive);
-    const peer = { address, port: remotePort, portKind };
+    const peer = { address, port: remotePort, portKind, acceptedMs };
     if (this.#isPlain(portKind, received)) {
       const connection = this.#network.adopt(new SocketStream(socket), peer);
       if (received.length > 0) this.#network.onBytes(connection, received, received.length);

@@ -31,6 +31,8 @@ export interface ClientInfo {
   readonly port: number;
   readonly secure: boolean;
   readonly identities: readonly Id[];
+  /** The time since the connection was accepted, ms. */
+  readonly waitedMs: number;
 }
 
 /** Handles four-letter words, the first four bytes of a connection. */
@@ -228,7 +230,7 @@ export class NodeNetwork implements Network, ConnectionEvents {
     const at = takeHead(connection, bytes, 0, end);
     if (connection.missingBytes > 0) return;
     const code = connection.head;
-    const { words, events, turn, refuses } = this.#options;
+    const { words, events, turn, refuses, clock } = this.#options;
     if (refuses?.(connection) === true) return this.destroy(connection.id);
     if (words.isWord(code)) {
       connection.phase = Phase.wordArgument;
@@ -236,7 +238,7 @@ export class NodeNetwork implements Network, ConnectionEvents {
       this.#onArgument(connection, bytes, at, end);
       return;
     }
-    const { id, address, port, stream } = connection;
+    const { id, address, port, stream, acceptedMs } = connection;
     if (code >>> 24 === tlsFirstByte && !stream.secure) {
       this.#options.onUnexpectedTls(connection);
       return this.destroy(id);
@@ -250,6 +252,7 @@ export class NodeNetwork implements Network, ConnectionEvents {
       port,
       secure: stream.secure,
       identities: stream.identities,
+      waitedMs: acceptedMs === undefined ? 0 : clock.monotonicMs() - acceptedMs,
     });
     if (missing < 4) {
       // The length arrived in parts: pass it to the replica as a whole.

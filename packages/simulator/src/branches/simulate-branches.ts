@@ -13,6 +13,7 @@ const series: readonly [string, number, SimulationOptions][] = [
   ['--liveness', 0.5, { kind: 'liveness' }],
   ['--harm', 0.5, { kind: 'harm' }],
   ['--crowd', 0.5, { kind: 'crowd' }],
+  ['--handshakes', 0.2, { kind: 'handshakes' }],
 ];
 const recordUrl = new URL('../../src/branches/unexecuted.json', import.meta.url);
 const usage = `npm run simulate:branches [part of a path ...]  lists the engine's code that no seed executes

@@ -8,7 +8,7 @@ export interface ClientTiming {
   readonly pingMs: number;
   /** The limit for a connection and its handshake. */
   readonly connectMs: number;
-  /** It gives the session up after this time without an answer. */
+  /** It gives the session up after this time without an answer or an accepted connection. */
   readonly unansweredMsMax: number;
   /** It also does after this time without a connection. */
   readonly disconnectedMsMax: number;
@@ -24,8 +24,8 @@ export function drawLibrary(
   random: SeededRandom,
   timeoutMs: number,
   servers: number,
+  isCurator: boolean = random.percent(50),
 ): ClientTiming {
-  const isCurator = random.percent(50);
   const thirdMs = timeoutMs / 3;
   return {
     library: isCurator ? 'Curator' : "Meerkat's client",
@@ -40,6 +40,16 @@ export function drawLibrary(
       return random.below(1000) + (tried > 0 && tried % servers === 0 ? 1000 : 0);
     },
   };
+}
+
+/** Draws Meerkat's client, which has the timeouts of Java's, or kazoo, which never gives up. */
+export function drawPatientLibrary(
+  random: SeededRandom,
+  timeoutMs: number,
+  servers: number,
+): ClientTiming {
+  const timing = drawLibrary(random, timeoutMs, servers, false);
+  return random.percent(50) ? timing : { ...timing, library: 'kazoo', unansweredMsMax: Infinity };
 }
 
 /** A client that connects again at once and never gives up, so only a leader ends its session. */

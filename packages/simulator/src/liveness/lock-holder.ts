@@ -33,6 +33,8 @@ export class LockHolder {
   #attempts = { failures: 0, nextMs: 0 };
   #sentMs = 0;
   #heardMs = 0;
+  /** When a member has last accepted its connection. */
+  #acceptedMs = 0;
   #disconnected = { ms: 0, isByRunningMember: false };
 
   /** @param nextMember returns the member to try after a lost connection or a failed attempt */
@@ -55,6 +57,10 @@ export class LockHolder {
     return this.#isConnected;
   }
 
+  get sessionName(): string | null {
+    return this.#session?.name ?? null;
+  }
+
   step(): void {
     const nowMs = this.#world.nowMs();
     if (this.#client !== null) this.#useConnection(this.#client, nowMs);
@@ -71,8 +77,13 @@ export class LockHolder {
 
   #connect(nowMs: number): void {
     const { timeoutMs, connectMs } = this.timing;
-    const connect = (): ClusterConnection =>
-      new ClusterConnection(this.#network, this.#member.host, connectMs);
+    const connect = (): ClusterConnection => {
+      const connection = new ClusterConnection(this.#network, this.#member.host, connectMs);
+      connection.onOpened = () => {
+        this.#acceptedMs = this.#world.nowMs();
+      };
+      return connection;
+    };
     this.#client = new ScriptedClient({ connect, settle: () => {}, advance: () => {} });
     this.#client.sendHandshake({ timeOut: timeoutMs, session: this.#session?.response ?? null });
     this.#sentMs = nowMs;
@@ -124,7 +135,7 @@ export class LockHolder {
     if (this.#world.history.hasEnded(session.name)) return this.#onExpired(nowMs);
     this.#world.deadlines.onHeard(session, nowMs);
     if (this.#isConnected) return;
-    const isUnanswered = nowMs - this.#heardMs >= unansweredMsMax;
+    const isUnanswered = nowMs - Math.max(this.#heardMs, this.#acceptedMs) >= unansweredMsMax;
     if (isUnanswered || nowMs - this.#disconnected.ms >= disconnectedMsMax)
       this.#loseSession(this.#log('is given up'));
   }

@@ -8,12 +8,13 @@ import type {
   PeerStreamId,
 } from '@meerkat/engine';
 import type { SimulatedPeerNetwork } from '@meerkat/world';
+import type { HandshakeLine } from './handshake-line.ts';
 
 /** Receives the port's events; `Replica` has these methods. */
 export interface ClientPortEvents {
   onClientOpened(
     connection: ConnectionId,
-    info: { address: string; port: number; secure: boolean },
+    info: { address: string; port: number; secure: boolean; waitedMs: number },
   ): void;
   onClientBytes(connection: ConnectionId, bytes: Uint8Array, start: number, end: number): void;
   onClientClosed(connection: ConnectionId): void;
@@ -27,6 +28,7 @@ export class ClientPort implements Network, PeerListenerEvents, PeerStreamEvents
   /** Called with the work behind sent frames: a unit for each, and one per 256 bytes. */
   onWork: (units: number) => void = () => {};
   readonly #peers: SimulatedPeerNetwork;
+  readonly #handshakes: HandshakeLine;
   #events: ClientPortEvents | null = null;
   #listener: PeerListenerId = 0;
   #port = 0;
@@ -36,7 +38,8 @@ export class ClientPort implements Network, PeerListenerEvents, PeerStreamEvents
   /** Streams that have sent nothing yet. */
   readonly #silent = new Set<PeerStreamId>();
 
-  constructor(peers: SimulatedPeerNetwork) {
+  constructor(peers: SimulatedPeerNetwork, handshakes: HandshakeLine) {
+    this.#handshakes = handshakes;
     this.#peers = peers;
   }
 
@@ -87,13 +90,21 @@ export class ClientPort implements Network, PeerListenerEvents, PeerStreamEvents
     from: NetworkAddress,
   ): PeerStreamEvents {
     this.#silent.add(stream);
-    this.#events?.onClientOpened(stream, { address: from.host, port: from.port, secure: false });
+    const peer = { address: from.host, port: from.port, secure: false };
+    this.#handshakes.add(stream, (waitedMs) => {
+      this.#events?.onClientOpened(stream, { ...peer, waitedMs });
+    });
     return this;
   }
 
   onPeerOpened(): void {}
 
   onPeerBytes(stream: PeerStreamId, bytes: Uint8Array, start: number, end: number): void {
+    const held = this.#handshakes.heldFor(stream);
+    if (held !== undefined) {
+      const copy = bytes.slice(start, end);
+      return void held.push(() => this.onPeerBytes(stream, copy, 0, copy.length));
+    }
     const isFirst = this.#silent.delete(stream);
     if (isFirst && bytes[start] === firstOfWord) this.#words.set(stream, 0);
     const before = this.#words.get(stream);
@@ -113,7 +124,7 @@ export class ClientPort implements Network, PeerListenerEvents, PeerStreamEvents
   onPeerClosed(stream: PeerStreamId): void {
     this.#silent.delete(stream);
     this.#words.delete(stream);
-    this.#events?.onClientClosed(stream);
+    if (!this.#handshakes.remove(stream)) this.#events?.onClientClosed(stream);
   }
 }
 

@@ -6,6 +6,8 @@ import { clientPort } from './ensemble-member.ts';
 export class ClusterConnection implements ScriptedConnection, PeerStreamEvents {
   onBytes: (bytes: Uint8Array) => void = () => {};
   onClosed: () => void = () => {};
+  /** Called when the member's system has accepted the connection. */
+  onOpened: () => void = () => {};
   readonly #network: SimulatedPeerNetwork;
   readonly #id: PeerStreamId;
   #unsent: Uint8Array[] | null = [];
@@ -27,6 +29,7 @@ export class ClusterConnection implements ScriptedConnection, PeerStreamEvents {
   onPeerOpened(): void {
     const unsent = this.#unsent ?? [];
     this.#unsent = null;
+    this.onOpened();
     for (const bytes of unsent) this.send(bytes);
   }
 

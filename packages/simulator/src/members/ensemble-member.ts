@@ -30,6 +30,7 @@ import { ClientPort } from './client-port.ts';
 import { ConfigurationFiles } from './configuration-files.ts';
 import { describeReason, linkLosses } from './describe-reason.ts';
 import { discardedAudit } from './discarded-audit.ts';
+import { HandshakeLine } from './handshake-line.ts';
 import type { behaveLikeJava } from './java-member.ts';
 
 /** How a member crashes: a power failure, which loses unsynced data, or only its process. */
@@ -165,6 +166,8 @@ export class EnsembleMember {
   loop: LoopClock | null = null;
   /** The time that a unit of work for clients takes, ms. */
   unitMs = 0;
+  /** The time that the handshake of a client takes, ms. */
+  handshakeMs = 0;
   /** The time that it takes to handle a read from the network, and each further kilobyte, ms. */
   readMs = 0;
   /** Old files are being removed. */
@@ -286,7 +289,9 @@ export class EnsembleMember {
     this.loop = this.loopOptions && new LoopClock(this.#shared, this.loopOptions);
     const process = this.loop ?? new ProcessClock(this.#shared, this.clockOptions);
     const peers = this.#fabric.networkOf(this.host, process);
-    const network = new ClientPort(peers);
+    const endTurn = (): void => peers.onTurnEnd?.();
+    const handshakes = new HandshakeLine(process, () => this.handshakeMs, endTurn);
+    const network = new ClientPort(peers, handshakes);
     let owedMs = 0;
     const work = (ms: number): void => {
       // Whole milliseconds need fewer events.

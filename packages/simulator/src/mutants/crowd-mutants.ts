@@ -40,4 +40,13 @@ export const crowdMutants: readonly Mutant[] = [
     replace: 'false',
     isOfCrowd,
   },
+  {
+    name: 'no-grace-for-crowds',
+    fault: 'a leader expires the sessions whose clients wait for their handshakes',
+    detectedBy: { violation: 'a client that waits for its handshake keeps its session' },
+    file: 'engine/sessions/session-expirer.js',
+    find: 'this.#graceEndMs(session) - nowMs',
+    replace: '0',
+    isOfHandshakes: true,
+  },
 ];

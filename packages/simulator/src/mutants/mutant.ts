@@ -34,6 +34,8 @@ export interface Mutant extends Mutation {
   readonly isOfHarm?: true;
   /** Whether the simulation of crowds must detect it instead. */
   readonly isOfCrowd?: true;
+  /** Whether the simulation of handshakes must detect it instead. */
+  readonly isOfHandshakes?: true;
   /** Whether the simulation of subtrees must detect it, although its file is not theirs. */
   readonly isOfSubtrees?: true;
   /** Options of `simulate` for its seeds, if few would draw the settings that the fault needs. */
@@ -48,6 +50,7 @@ export function simulationOf(mutant: Mutant): SimulationOptions {
   if (recipe !== undefined) return { kind: 'recipes', recipe };
   if (isOfHarm) return { kind: 'harm' };
   if (isOfCrowd) return { kind: 'crowd' };
+  if (mutant.isOfHandshakes) return { kind: 'handshakes' };
   return { kind: isOfLiveness ? 'liveness' : 'ensemble', overrides: chosenSettings(choices) };
 }
 

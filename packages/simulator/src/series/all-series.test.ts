@@ -44,6 +44,10 @@ test('a crowd and late timers do no needless harm, and extend no lease', async (
   await assertPasses(t, { kind: 'crowd' }, seedRange('CROWD_SEEDS', 80));
 });
 
+test('the wait for a handshake costs no session, and a dead client gets no needless grace', async (t) => {
+  await assertPasses(t, { kind: 'handshakes' }, seedRange('HANDSHAKE_SEEDS', 30));
+});
+
 test('files that are lost beside running servers cost no write', async (t) => {
   await assertPasses(t, { kind: 'files' }, seedRange('FILE_LOSS_SEEDS', 40));
 });

@@ -56,6 +56,7 @@ export type SimulationKind =
   | 'liveness'
   | 'harm'
   | 'crowd'
+  | 'handshakes'
   | 'backup'
   | 'subtree'
   | 'files'

@@ -8,6 +8,7 @@ import { EnsembleSimulation } from '../ensemble/ensemble-simulation.ts';
 import { traceTraffic } from '../ensemble/traffic-trace.ts';
 import { FileLossSimulation } from '../file-loss/file-loss-simulation.ts';
 import { crowdFaults } from '../harm/crowd-faults.ts';
+import { HandshakeSimulation } from '../harm/handshake-simulation.ts';
 import { HarmSimulation } from '../harm/harm-simulation.ts';
 import { singleFaults } from '../harm/single-faults.ts';
 import { LivenessSimulation } from '../liveness/liveness-simulation.ts';
@@ -30,6 +31,7 @@ export function createSimulation(job: SeedJob): Simulation {
     liveness,
     harm,
     crowd: harm,
+    handshakes,
     backup,
     subtree,
     files,
@@ -81,6 +83,16 @@ function harm({ seed, options }: SeedJob): Simulation {
       faults: { [simulation.faultName]: 1 },
     };
   };
+  return { trace: simulation.trace, allowances: simulation.allowances, run };
+}
+
+function handshakes({ seed }: SeedJob): Simulation {
+  const simulation = new HandshakeSimulation(seed);
+  const run = async (): Promise<SeedReport> => ({
+    peaks: { 'ms until all were back': simulation.run() },
+    counts: { transactions: simulation.agreed.length },
+    faults: { [`${simulation.kind} members`]: 1 },
+  });
   return { trace: simulation.trace, allowances: simulation.allowances, run };
 }
 

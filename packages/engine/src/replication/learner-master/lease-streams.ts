@@ -36,7 +36,7 @@ export class LeaseStreams {
    * @returns why it is refused; null when it is not
    */
   accept(id: PeerStreamId, learner: LearnerHandler | undefined): string | null {
-    const { peers, view, limits } = this.#context;
+    const { peers, view, limits, state, clock } = this.#context;
     if (learner === undefined || this.#offered.get(learner.stream) !== null)
       return 'it asks for the lease of a learner that is not connected, or has one';
     const unproved = peers.checkPeer(id, view.expectedServer(learner.sid));
@@ -44,7 +44,12 @@ export class LeaseStreams {
     const onReport = (report: LeaseReport): void => {
       if (learner.stage === LearnerStage.serving) this.onReport?.(learner, report);
     };
-    const stream = new LeaseStream(id, peers, limits.leaseReportBytesMax, { onReport });
+    // An observer master passes this on with its own next report.
+    const onCrowd = (): void => {
+      if (learner.stage === LearnerStage.serving)
+        state.sessions.crowd.onReported(clock.monotonicMs());
+    };
+    const stream = new LeaseStream(id, peers, limits.leaseReportBytesMax, { onReport, onCrowd });
     this.#offered.set(learner.stream, stream);
     this.#byId.set(id, stream);
     stream.sendRound(this.round);

@@ -22,6 +22,8 @@ export class LeaseRenewal implements PeerStreamEvents, LeaseListener {
   #observers: LeaseStreams | null = null;
   #stream: LeaseStream;
   #hasHeard = false;
+  /** The `seenMs` of the last crowd that needs no report. */
+  #crowdMs: number;
   #timer = 0;
   #isClosed = false;
 
@@ -31,6 +33,7 @@ export class LeaseRenewal implements PeerStreamEvents, LeaseListener {
     this.#target = target;
     this.#key = key;
     this.#watch = watch;
+    this.#crowdMs = context.state.sessions.crowd.seenMs;
     this.#stream = this.#dial();
   }
 
@@ -57,8 +60,10 @@ export class LeaseRenewal implements PeerStreamEvents, LeaseListener {
   report(): void {
     const round = this.#round;
     if (round === null || this.#isClosed || this.#stream.isFull) return;
-    const { intake, clock, limits } = this.#context;
+    const { intake, clock, limits, state } = this.#context;
     this.#round = null;
+    if (state.sessions.crowd.seenMs > this.#crowdMs) this.#stream.sendCrowd();
+    this.#crowdMs = state.sessions.crowd.seenMs;
     const sessions = new JuteWriter(256);
     const countMax = Math.floor(limits.leaseReportBytesMax / sessionReportBytes);
     intake.touchedSessions.take(countMax, (session) => writeSessionReport(sessions, session));

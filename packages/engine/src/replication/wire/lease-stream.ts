@@ -36,6 +36,7 @@ export interface LeaseListener {
   onRound?(round: LeaseRound): void;
   /** @param report its sessions are valid during the call */
   onReport?(report: LeaseReport): void;
+  onCrowd?(): void;
   /** @param startMs the start of the lease, on the clock of `origin` */
   onGrant?(origin: number, startMs: number): void;
 }
@@ -84,6 +85,10 @@ export class LeaseStream implements PacketReceiver {
     });
   }
 
+  sendCrowd(): void {
+    this.#send(PacketType.leaseCrowd, 0, () => {});
+  }
+
   sendGrant(origin: number, startMs: number): void {
     this.#send(PacketType.leaseGrant, startMs, (writer) => writer.writeLongFromDouble(origin));
   }
@@ -114,6 +119,7 @@ export class LeaseStream implements PacketReceiver {
       this.#listener.onRound?.({ roundMs: zxid, shortestTimeoutMs, leaderTimeoutMs });
     }
     if (type === PacketType.leaseGrant) this.#listener.onGrant?.(data.readLongAsDouble(), zxid);
+    if (type === PacketType.leaseCrowd) this.#listener.onCrowd?.();
     if (type !== PacketType.leaseReport) return;
     const [origin, sentMs] = [data.readLongAsDouble(), data.readLongAsDouble()];
     if (data.remaining % sessionReportBytes !== 0) throw new JuteError('A session is incomplete');

@@ -20,6 +20,7 @@
  * ```
  * [LEASEHELLO]                  ──────>
  *                               <──────  [LEASEROUND]
+ * [LEASECROWD]                  ──────>
  * [LEASEREPORT]                 ──────>
  *                               <──────  [LEASEGRANT]
  * ```
@@ -123,6 +124,8 @@ const ofLeases = {
   leaseReport: 107,
   /** Zxid: the start of a lease, ms. Data: origin. */
   leaseGrant: 108,
+  /** Precedes a report if clients wait for the learner (`ReturningCrowd`). Zxid: 0. No data. */
+  leaseCrowd: 111,
 } as const;
 
 export type TypeToLeader = (typeof toLeader)[keyof typeof toLeader];

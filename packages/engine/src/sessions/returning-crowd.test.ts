@@ -1,0 +1,53 @@
+import assert from 'node:assert/strict';
+import { test } from 'node:test';
+import { crowdLimits } from '../base/limits.ts';
+import { SessionExpirer } from './session-expirer.ts';
+import { SessionTable } from './session-table.ts';
+
+const [tickMs, beatMs, timeoutMs] = [2000, 100, 10_000];
+
+interface Returns {
+  readonly everyMs: number;
+  readonly waitedMs: number;
+  readonly untilMs: number;
+  /** Whether the session is older than the leader, which has then never heard its client. */
+  readonly isInherited?: boolean;
+}
+
+/** Returns when a session expires that is silent from the time 0 on, while others return. */
+function expiryMs({ everyMs, waitedMs, untilMs, isInherited }: Returns): number {
+  const table = new SessionTable(tickMs);
+  let hasEnded = false;
+  const expirer = new SessionExpirer(table, beatMs, () => {
+    hasEnded = true;
+  });
+  if (isInherited) table.restore(1, 1, timeoutMs);
+  expirer.start(0);
+  if (!isInherited) table.create(timeoutMs, 0);
+  for (let nowMs = 0; ; nowMs += beatMs) {
+    if (nowMs <= untilMs && nowMs % everyMs === 0) table.crowd.onResumed(waitedMs, nowMs);
+    expirer.beat(nowMs);
+    if (hasEnded) return nowMs;
+  }
+}
+
+test('a silent session gets its timeout from the end of a crowd that has waited', () => {
+  const endMs = expiryMs({ everyMs: 300, waitedMs: 1000, untilMs: 30_000 });
+  assert.equal(endMs, 30_000 + timeoutMs + tickMs);
+});
+
+test('the grace of a crowd that never ends is bounded', () => {
+  for (const isInherited of [false, true]) {
+    const endMs = expiryMs({ everyMs: 100, waitedMs: 1000, untilMs: Infinity, isInherited });
+    assert.equal(endMs, crowdLimits.graceMsMax + timeoutMs + tickMs);
+  }
+});
+
+test('clients that have not waited, and a few that have, give no grace', () => {
+  for (const returns of [
+    { everyMs: 100, waitedMs: 400, untilMs: Infinity },
+    { everyMs: 500, waitedMs: 3000, untilMs: Infinity },
+  ]) {
+    assert.equal(expiryMs(returns), timeoutMs + tickMs);
+  }
+});

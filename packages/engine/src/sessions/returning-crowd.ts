@@ -1,0 +1,34 @@
+import { crowdLimits } from '../base/limits.ts';
+
+/**
+ * Knows when a crowd of clients has last waited for its handshakes. Until a handshake is complete,
+ * no member knows whose session it is for. So each session gets its timeout from that time
+ * (`SessionExpirer`): the time in a member's queue is not the silence of a client.
+ *
+ * Only clients that have waited and then resumed a session count, and only more than two in a
+ * second. So neither a flood of anonymous connections nor a single slow client delays an expiry,
+ * and nor does a member that keeps up.
+ */
+export class ReturningCrowd {
+  /** Monotonic time, ms. */
+  seenMs: number = Number.NEGATIVE_INFINITY;
+  /** Each client that has waited moves this time ahead. */
+  #countedUntilMs = Number.NEGATIVE_INFINITY;
+
+  /**
+   * Counts a client that has shown the password of a live session to this member.
+   * @param waitedMs the time from the accept of its connection to its connect request
+   */
+  onResumed(waitedMs: number, nowMs: number): void {
+    const { waitedMsMin, countedMs, crowdMsMin, crowdMsMax } = crowdLimits;
+    if (waitedMs < waitedMsMin) return;
+    const aheadMs = Math.max(0, this.#countedUntilMs - nowMs) + countedMs;
+    this.#countedUntilMs = nowMs + Math.min(aheadMs, crowdMsMax);
+    if (aheadMs >= crowdMsMin) this.seenMs = nowMs;
+  }
+
+  /** Notes that a learner of this member has a crowd. */
+  onReported(nowMs: number): void {
+    this.seenMs = nowMs;
+  }
+}
