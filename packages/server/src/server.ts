@@ -432,7 +432,7 @@ export class Server implements RunningServer {
       portOf: (kind) => this.#listener.portOf(kind),
       featureMetrics: () => [
         ...this.#placement.metrics(this.#tls?.threads ?? null),
-        ...tlsMetrics(this.#tls, this.#security.tlsEndpoints),
+        ...tlsMetrics(this.#tls, this.#security.tlsEndpoints, this.#listener.waitingTlsCount),
         ...(this.#security.clientSasl?.metrics ?? []),
         ...(this.#audit?.metrics() ?? []),
         ...memberMetrics(this.#config, this.#peers, this.#security.members),

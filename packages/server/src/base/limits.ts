@@ -29,6 +29,14 @@ export interface ServerLimits {
   readonly tlsHandshakeShare: number;
   /** The wait after which a TLS handshake is late, and the number of starts for each late one. */
   readonly tlsLate: { readonly afterMs: number; readonly startsPerLate: number };
+  /** See `TlsArrivals`. */
+  readonly tlsArrivals: {
+    /** Number of handshakes that may wait for their start in an I/O thread, or on the way to it. */
+    readonly perThreadMax: number;
+    /** Interval at which the others look for room, and after which one passes anyway, ms. */
+    readonly checkMs: number;
+    readonly pauseMsMax: number;
+  };
   /** Steps of started TLS handshakes after which a new one starts, even if more steps wait. */
   readonly tlsStepsPerStartMax: number;
   /** Time for TLS handshakes in one turn after which all of them take a break, ms. */
@@ -339,6 +347,7 @@ export const serverLimits: ServerLimits = {
   tlsHandshakeBatchMs: 2,
   tlsHandshakeShare: 0.5,
   tlsLate: { afterMs: 1000, startsPerLate: 4 },
+  tlsArrivals: { perThreadMax: 8, checkMs: 5, pauseMsMax: 100 },
   tlsStepsPerStartMax: 4,
   tlsLongTurnMs: 30,
   tlsBreakMs: 10,

@@ -163,7 +163,7 @@ function setUp(options: {
       view: makeView(options.view ?? {}),
       config: server satisfies ServerConfig,
       portOf: (kind) => (kind === 'client' ? 23817 : null),
-      featureMetrics: () => tlsMetrics(null, []),
+      featureMetrics: () => tlsMetrics(null, [], 0),
       securitySettings: () => [],
       connections: () => connections,
       listenerCounters: () => ({

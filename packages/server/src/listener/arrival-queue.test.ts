@@ -14,7 +14,7 @@ function start() {
     };
     const close = () => void calls.push(`close ${name}`);
     const read = (): boolean => arrival.received.length > 0;
-    const arrival = { received, read, hasEnded: () => hasEnded, open, close };
+    const arrival = { received, read, hasEnded: () => hasEnded, address: () => '', open, close };
     queue.add(arrival, 'client');
     return arrival;
   };

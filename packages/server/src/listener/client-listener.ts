@@ -21,6 +21,7 @@ import { NegotiatingStream } from './negotiating-stream.ts';
 import type { NodeNetwork } from './node-network.ts';
 import { PortUnification } from './port-unification.ts';
 import { SocketStream } from './socket-stream.ts';
+import { TlsArrivals } from './tls-arrivals.ts';
 
 /** The configuration of the client port. */
 export type ListenerConfig = ServerConfig['listener'];
@@ -29,6 +30,8 @@ export type ListenerConfig = ServerConfig['listener'];
 export interface TlsLayer {
   /** Whether new connections to the secure port are to be closed without a handshake. */
   readonly isDropping: boolean;
+  /** Whether the handshake of a further client would start soon. */
+  readonly hasRoom: boolean;
   /** Number of descriptors that it needs besides those of the sockets. */
   readonly descriptors: number;
   /**
@@ -48,6 +51,7 @@ export class ClientListener {
   readonly #tls: TlsLayer | null;
   readonly #sockets: Readonly<Record<PortKind, ListeningSocket>>;
   readonly #arrivals: ArrivalQueue;
+  readonly #tlsArrivals: TlsArrivals;
   readonly #countByAddress = new Map<string, number>();
   readonly #connectionsMax: number;
   /** False until both ports are open, because the replica starts only then. */
@@ -80,7 +84,12 @@ export class ClientListener {
     this.#log = log;
     this.#fallbacks = new Fallbacks(log);
     this.#connectionsMax = Math.max(1, descriptors - (tls?.descriptors ?? 0));
-    this.#arrivals = new ArrivalQueue(clock, (...admitted) => this.#open(...admitted));
+    this.#arrivals = new ArrivalQueue(clock, (...admitted) => this.#openOrHold(...admitted));
+    this.#tlsArrivals = new TlsArrivals(
+      clock,
+      () => tls?.hasRoom ?? true,
+      ({ arrival, portKind, acceptedMs }) => this.#open(arrival, portKind, acceptedMs),
+    );
     const socketFor = (kind: PortKind): ListeningSocket =>
       new ListeningSocket(config, clock, log, {
         onArrival: (arrival) => this.#onArrival(arrival, kind),
@@ -91,8 +100,13 @@ export class ClientListener {
 
   /** The fraction of the descriptors for clients that is in use. */
   get descriptorUsage(): number {
-    const used = this.#network.connections.size + this.#arrivals.size + this.lentDescriptors;
-    return used / this.#connectionsMax;
+    const waiting = this.#arrivals.size + this.waitingTlsCount;
+    return (this.#network.connections.size + waiting + this.lentDescriptors) / this.#connectionsMax;
+  }
+
+  /** Number of TLS clients that wait for room in a thread. */
+  get waitingTlsCount(): number {
+    return this.#tlsArrivals.size;
   }
 
   /** The port in use, chosen by the system when the configured one is 0; null if there is none. */
@@ -132,6 +146,7 @@ export class ClientListener {
     this.#log.info(`closing ${kind}Port, which a reconfiguration has removed`);
     this.#sockets[kind].moveTo(null);
     this.#arrivals.clear(kind);
+    this.#tlsArrivals.clear(kind);
     for (const { id, portKind } of this.#network.connections.values()) {
       if (portKind === kind) this.#network.close(id);
     }
@@ -141,6 +156,7 @@ export class ClientListener {
   close(): void {
     for (const socket of Object.values(this.#sockets)) socket.close();
     this.#arrivals.clear();
+    this.#tlsArrivals.clear();
   }
 
   /** Takes over a stream within this process. Returns false if a limit is reached. */
@@ -195,6 +211,21 @@ export class ClientListener {
     this.#arrivals.admit(durationMs);
     return this.#arrivals.size > 0;
   };
+
+  /** A client that may exceed a limit does not wait, so that it holds no descriptor meanwhile. */
+  #openOrHold(arrival: Arrival, portKind: PortKind, acceptedMs: number): void {
+    const [held, { maxClientCnxns, portUnification }] = [this.#tlsArrivals, this.#config];
+    const isTls =
+      portKind === 'secureClient' || (portUnification && arrival.received[0] === tlsFirstByte);
+    const hasPlace = held.size < serverLimits.tlsQueueLengthMax && this.descriptorUsage < 1;
+    if (isTls && hasPlace && held.isHolding) {
+      const address = plainAddress(arrival.address());
+      const count = (this.#countByAddress.get(address) ?? 0) + held.countOf(address);
+      if (maxClientCnxns === 0 || count < maxClientCnxns)
+        return held.add({ arrival, address, portKind, acceptedMs });
+    }
+    this.#open(arrival, portKind, acceptedMs);
+  }
 
   #open(arrival: Arrival, portKind: PortKind, acceptedMs: number): void {
     const [socket, { received }] = [arrival.open(), arrival];

@@ -11,6 +11,8 @@ export interface Arrival {
   read(): boolean;
   /** Reads on, and returns whether the peer has closed its side or reset the connection. */
   hasEnded(): boolean;
+  /** Returns the address of the peer; empty if that is unknown. */
+  address(): string;
   /** Returns its socket, which may read the further bytes after this tick. */
   open(): Socket;
   close(): void;
@@ -28,7 +30,15 @@ export function acceptSockets(server: Server, onArrival: (arrival: Arrival) => v
     socket.on('error', () => {});
     const close = (): void => void socket.destroy();
     const hasEnded = (): boolean => socket.destroyed;
-    onArrival({ received: noBytes, read: () => false, hasEnded, open: () => socket, close });
+    const address = (): string => socket.remoteAddress ?? '';
+    onArrival({
+      received: noBytes,
+      read: () => false,
+      hasEnded,
+      address,
+      open: () => socket,
+      close,
+    });
   });
   const listening = (server as { _handle?: ListeningHandle | null })._handle;
   const ordinary = listening?.onconnection;
@@ -51,6 +61,12 @@ class ArrivedHandle implements Arrival {
   hasEnded(): boolean {
     while (this.read());
     return this.#hasEnded;
+  }
+
+  address(): string {
+    const peer = { address: '' };
+    this.#handle.getpeername?.(peer);
+    return peer.address;
   }
 
   open(): Socket {
@@ -85,6 +101,7 @@ interface ListeningHandle {
 
 interface AcceptedHandle extends StreamHandle {
   readonly fd: number;
+  getpeername?(into: { address: string }): number;
   close(): void;
 }
 

@@ -102,6 +102,9 @@ export function receiveSockets(
 ): void {
   const { streamBaseState, kReadBytesOrError } = binding('stream_wrap');
   const pipe = createPipe();
+  // libuv reads on only after a read that has filled the buffer. With a larger one, a busy thread
+  // would get one socket in each turn of its loop.
+  pipe.useUserBuffer?.(oneByte);
   let isTested = false;
   pipe.onread = () => {
     const count = streamBaseState[kReadBytesOrError] ?? 0;
@@ -124,6 +127,9 @@ export function receiveSockets(
   };
   check('connect', pipe.connect(request, path));
 }
+
+/** Node keeps only the address of this memory. */
+const oneByte = new Uint8Array(new ArrayBuffer(1));
 
 interface Handle extends StreamHandle {
   readonly fd: number;

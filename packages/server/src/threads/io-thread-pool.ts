@@ -57,10 +57,15 @@ export class IoThreadPool<Types extends ProgramTypes> {
     );
   }
 
-  /** Moves a socket to the thread with the fewest. Returns null if no thread is responsive. */
+  /**
+   * Moves a socket to the thread with the fewest, among those with room if any has some. Returns
+   * null if no thread is responsive.
+   */
   adopt(socket: Socket, origin: Types['origin']): ClientStream | null {
     let best: IoThread<Types> | null = null;
-    for (const thread of this.responsive) {
+    const { responsive } = this;
+    const withRoom = responsive.filter((thread) => thread.hasRoom);
+    for (const thread of withRoom.length > 0 ? withRoom : responsive) {
       if (best === null || thread.streamCount < best.streamCount) best = thread;
     }
     return best?.adopt(socket, origin) ?? null;

@@ -7,7 +7,14 @@ import { serverLimits } from '../base/limits.ts';
 import { SocketChannel } from '../runtime/socket-channel.ts';
 import { LentStream } from './lent-stream.ts';
 import { Link } from './link.ts';
-import { type Command, Kind, type Notice, type ProgramTypes, type ThreadData } from './records.ts';
+import {
+  type Command,
+  Gauge,
+  Kind,
+  type Notice,
+  type ProgramTypes,
+  type ThreadData,
+} from './records.ts';
 import { RemoteStream } from './remote-stream.ts';
 import { Ring } from './ring.ts';
 
@@ -21,7 +28,7 @@ export class IoThread<Types extends ProgramTypes> implements TimerListener {
   readonly #memory = {
     toThread: Ring.allocate(serverLimits.ioRingBytes),
     fromThread: Ring.allocate(serverLimits.ioRingBytes),
-    gauge: new Int32Array(new SharedArrayBuffer(4)),
+    gauges: new Int32Array(new SharedArrayBuffer(4 * Object.keys(Gauge).length)),
   };
   readonly #link: Link<Command<Types>, Notice<Types['report']>>;
   readonly #streams = new Map<number, RemoteStream>();
@@ -31,6 +38,8 @@ export class IoThread<Types extends ProgramTypes> implements TimerListener {
   #channel: SocketChannel | null = null;
   #onReady: () => void = () => {};
   #lastId = 0;
+  /** See `Gauge.received`. */
+  #passedCount = 0;
   #timer = 0;
   #lastProgress = 0;
   #idleChecks = 0;
@@ -87,9 +96,16 @@ export class IoThread<Types extends ProgramTypes> implements TimerListener {
     return this.#streams.size;
   }
 
-  /** The number that the program has published last. */
+  /** The number of unfinished streams that the program has published last. */
   get gauge(): number {
-    return Atomics.load(this.#memory.gauge, 0);
+    return Atomics.load(this.#memory.gauges, Gauge.unfinished);
+  }
+
+  /** Whether few of its new sockets are on their way, or wait for the processor. */
+  get hasRoom(): boolean {
+    const { gauges } = this.#memory;
+    const onTheWay = (this.#passedCount - Atomics.load(gauges, Gauge.received)) | 0;
+    return onTheWay + Atomics.load(gauges, Gauge.waiting) < serverLimits.tlsArrivals.perThreadMax;
   }
 
   /** Moves a socket to the thread. The stream has to be started in the same turn. */
@@ -186,6 +202,7 @@ export class IoThread<Types extends ProgramTypes> implements TimerListener {
     while (this.#streams.has(this.#lastId));
     const stream = new RemoteStream(this.#lastId, this.#link);
     this.#streams.set(this.#lastId, stream);
+    this.#passedCount = (this.#passedCount + 1) | 0;
     this.#link.post({ type: 'open', stream: this.#lastId, origin });
     return stream;
   }

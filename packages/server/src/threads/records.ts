@@ -64,8 +64,18 @@ export type Notice<Report> =
 export interface ThreadData<Types extends ProgramTypes> {
   readonly toThread: SharedArrayBuffer;
   readonly fromThread: SharedArrayBuffer;
-  /** One number that the program publishes without waking the engine's thread. */
-  readonly gauge: Int32Array;
+  /** The numbers that the thread publishes without waking the engine's thread, by `Gauge`. */
+  readonly gauges: Int32Array;
   readonly channelPath: string;
   readonly settings: Types['settings'];
 }
+
+/** The places of the published numbers. */
+export const Gauge = {
+  /** The streams that the program is setting up. */
+  unfinished: 0,
+  /** Those of them that only wait for the processor. */
+  waiting: 1,
+  /** The sockets that have arrived so far, modulo 2^32. */
+  received: 2,
+} as const;

@@ -6,7 +6,7 @@ import { serverLimits } from '../base/limits.ts';
 import { receiveSockets } from '../runtime/socket-channel.ts';
 import { type StreamHandle, socketOver } from '../runtime/static-buffer-socket.ts';
 import { Link } from './link.ts';
-import type { Command, Notice, ProgramTypes, ThreadData } from './records.ts';
+import { type Command, Gauge, type Notice, type ProgramTypes, type ThreadData } from './records.ts';
 import { Relay } from './relay.ts';
 
 /** The inside of an I/O thread: receives sockets, and relays the streams that a program makes. */
@@ -54,9 +54,10 @@ export class ThreadHost<Types extends ProgramTypes> {
     this.#link.post({ type: 'report', report });
   }
 
-  /** Publishes a number without waking the engine's thread. */
-  setGauge(value: number): void {
-    Atomics.store(this.#data.gauge, 0, value);
+  /** Publishes the numbers of `Gauge` without waking the engine's thread. */
+  setGauges(unfinished: number, waiting: number): void {
+    Atomics.store(this.#data.gauges, Gauge.unfinished, unfinished);
+    Atomics.store(this.#data.gauges, Gauge.waiting, waiting);
   }
 
   onRecord(kind: number, id: number, bytes: Uint8Array, end: number): void {
@@ -89,6 +90,7 @@ export class ThreadHost<Types extends ProgramTypes> {
     const [relay, origin] = described;
     if (socket === null) relay.startWithoutSocket();
     else relay.start(this.#program.open(socketOver(socket), origin));
+    Atomics.add(this.#data.gauges, Gauge.received, 1);
   }
 }
 

@@ -1,6 +1,6 @@
 import type { Clock, TimerListener } from '@meerkat/engine';
+import { FairQueue } from '../../base/fair-queue.ts';
 import { serverLimits } from '../../base/limits.ts';
-import { FairQueue } from './fair-queue.ts';
 
 /**
  * Limits the share of a thread's time that failing handshakes take.

@@ -1,6 +1,7 @@
 import type { Clock, TimerListener } from '@meerkat/engine';
+import { FairQueue } from '../../base/fair-queue.ts';
+import { FreshFirstQueue } from '../../base/fresh-first-queue.ts';
 import { serverLimits } from '../../base/limits.ts';
-import { FairQueue } from './fair-queue.ts';
 
 /**
  * Schedules the steps of TLS handshakes, each of which takes as long as a hundred requests.
@@ -8,13 +9,9 @@ import { FairQueue } from './fair-queue.ts';
  * A turn of the event loop continues a few handshakes whose bytes have arrived, and then starts new
  * ones. A handshake that waits for its peer holds no place, so a slow or silent peer delays only
  * itself.
- *
- * A client gives an attempt only a few seconds. If more arrive than the processor can serve, the
- * oldest one is about to leave, and strict order would waste all work. So a handshake that has
- * waited for a second is *late*, and gets only every fourth start while newer ones wait.
  */
 export class HandshakeQueue implements TimerListener {
-  /** Called when `size` may have changed. */
+  /** Called when `size` or `freshCount` may have changed. */
   onResize: () => void = () => {};
   readonly #clock: Clock;
   readonly #stepsMax: number;
@@ -22,10 +19,8 @@ export class HandshakeQueue implements TimerListener {
   readonly #batch: HandshakeBatch;
   /** With the time of their arrival. */
   readonly #all = new Map<QueuedHandshake, number>();
-  readonly #new = new FairQueue<QueuedHandshake>();
-  readonly #late = new FairQueue<QueuedHandshake>();
+  readonly #new = new FreshFirstQueue<QueuedHandshake>((one) => this.#all.get(one) as number);
   readonly #ready = new FairQueue<QueuedHandshake>();
-  #startCount = 0;
   #stepsSinceStart = 0;
   #lastBusyTurns = 0;
   /** Until this time, handshakes advance only in turns without other work. */
@@ -53,6 +48,11 @@ export class HandshakeQueue implements TimerListener {
     return this.#all.size;
   }
 
+  /** Number of handshakes that wait for their start, and are not late. */
+  get freshCount(): number {
+    return this.#new.freshCount;
+  }
+
   /** Adds a handshake whose first message has arrived. Returns false if the queue is full. */
   add(handshake: QueuedHandshake): boolean {
     if (this.size >= serverLimits.tlsQueueLengthMax) return false;
@@ -73,7 +73,6 @@ export class HandshakeQueue implements TimerListener {
   remove(handshake: QueuedHandshake): void {
     this.#all.delete(handshake);
     this.#new.remove(handshake);
-    this.#late.remove(handshake);
     this.#ready.remove(handshake);
     this.onResize();
   }
@@ -108,18 +107,8 @@ export class HandshakeQueue implements TimerListener {
     if (this.#ready.size > 0 && this.#stepsSinceStart < serverLimits.tlsStepsPerStartMax) return;
     this.#stepsSinceStart = 0;
     const starts = this.#ready.size > 0 ? 1 : this.#batch.startsMax;
-    for (let left = starts; left > 0; left--) this.#takeNext()?.start();
-  }
-
-  #takeNext(): QueuedHandshake | undefined {
-    const { afterMs, startsPerLate } = serverLimits.tlsLate;
-    if (++this.#startCount % startsPerLate === 0 && this.#late.size > 0) return this.#late.take();
-    const lateMs = this.#clock.monotonicMs() - afterMs;
-    for (let next = this.#new.take(); next !== undefined; next = this.#new.take()) {
-      if ((this.#all.get(next) as number) > lateMs) return next;
-      this.#late.add(next);
-    }
-    return this.#late.take();
+    for (let left = starts; left > 0; left--) this.#new.take(this.#clock.monotonicMs())?.start();
+    this.onResize();
   }
 
   /** In an I/O thread, a request needs several turns. Each could wait for another forged chain. */
@@ -129,7 +118,7 @@ export class HandshakeQueue implements TimerListener {
   }
 
   #schedule(): void {
-    if (this.#new.size + this.#late.size + this.#ready.size === 0 || this.#isScheduled) return;
+    if (this.#new.size + this.#ready.size === 0 || this.#isScheduled) return;
     this.#isScheduled = true;
     setImmediate(this.#onTurn);
   }

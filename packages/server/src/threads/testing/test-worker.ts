@@ -6,7 +6,7 @@ const host: ThreadHost<TestProgram> = new ThreadHost<TestProgram>({
   open(socket, origin) {
     if (origin === 'plain' || origin === 'TLS') return localStream(socket, origin);
     if (origin === 'hang') {
-      host.setGauge(1);
+      host.setGauges(1, 0);
       Atomics.wait(new Int32Array(new SharedArrayBuffer(4)), 0, 0);
     }
     throw new Error('a deliberate fault');

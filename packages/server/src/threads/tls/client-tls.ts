@@ -57,6 +57,11 @@ export class ClientTls implements TlsLayer {
     return this.#options.config.dropsTlsWhenNotServing && !this.#options.isServing();
   }
 
+  get hasRoom(): boolean {
+    const { responsive } = this.threads;
+    return responsive.length === 0 || responsive.some((thread) => thread.hasRoom);
+  }
+
   get descriptors(): number {
     return threadCountOf(this.#options.config) * serverLimits.ioThreadDescriptors;
   }

@@ -37,7 +37,7 @@ function createAcceptor(context: TlsContext): TlsAcceptor {
     durationMs: serverLimits.ioHandshakeBatchMs,
     startsMax: serverLimits.ioHandshakeStartsMax,
   });
-  queue.onResize = () => host.setGauge(queue.size);
+  queue.onResize = () => host.setGauges(queue.size, queue.freshCount);
   return new TlsAcceptor(handshaker, queue, clock, (address, refusal, subject) => {
     host.report({ address, refusal, subject });
   });

@@ -8,6 +8,10 @@ export class FairQueue<Item extends { readonly address: string }> {
     return this.#size;
   }
 
+  countOf(address: string): number {
+    return this.#byAddress.get(address)?.size ?? 0;
+  }
+
   /** Adds an item, unless it is in the queue. */
   add(item: Item): void {
     const items = this.#byAddress.get(item.address) ?? new Set();

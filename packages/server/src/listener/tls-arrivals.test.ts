@@ -1,0 +1,86 @@
+import assert from 'node:assert/strict';
+import { test } from 'node:test';
+import { ManualClock } from '@meerkat/world';
+import { serverLimits } from '../base/limits.ts';
+import type { PortKind } from '../configuration/settings/server-config.ts';
+import { TlsArrivals } from './tls-arrivals.ts';
+
+const { checkMs, pauseMsMax } = serverLimits.tlsArrivals;
+
+/** The first letter of a name is the address. */
+function start() {
+  const clock = new ManualClock();
+  const calls: string[] = [];
+  const thread = { room: 0 };
+  const queue = new TlsArrivals(
+    clock,
+    () => thread.room > 0,
+    ({ arrival }) => {
+      thread.room = Math.max(0, thread.room - 1);
+      arrival.open();
+    },
+  );
+  const add = (name: string, { hasEnded = false, agoMs = 0, port = 'secureClient' } = {}): void => {
+    const arrival = {
+      received: Buffer.alloc(0),
+      read: () => false,
+      hasEnded: () => hasEnded,
+      address: () => name.charAt(0),
+      open: () => calls.push(name) as never,
+      close: () => void calls.push(`close ${name}`),
+    };
+    const acceptedMs = clock.monotonicMs() - agoMs;
+    queue.add({ arrival, address: arrival.address(), portKind: port as PortKind, acceptedMs });
+  };
+  const makeRoom = (room: number): string[] => {
+    thread.room = room;
+    clock.advance(checkMs);
+    return calls.splice(0);
+  };
+  return { clock, calls, thread, queue, add, makeRoom };
+}
+
+test('no client waits while a thread has room and no other waits', () => {
+  const { thread, queue, add } = start();
+  assert.equal(queue.isHolding, true);
+  thread.room = 1;
+  assert.equal(queue.isHolding, false);
+  add('a');
+  assert.equal(queue.isHolding, true);
+});
+
+test('clients pass as a thread gets room, and addresses take turns', () => {
+  const { add, makeRoom } = start();
+  for (const name of ['a1', 'a2', 'a3', 'b1']) add(name);
+  assert.deepEqual([makeRoom(0), makeRoom(2), makeRoom(9)], [[], ['a1', 'b1'], ['a2', 'a3']]);
+});
+
+test('a client that has left gets no handshake, and takes no turn', () => {
+  const { add, makeRoom } = start();
+  add('a', { hasEnded: true });
+  add('b');
+  assert.deepEqual(makeRoom(1), ['close a', 'b']);
+});
+
+test('a client that has waited long gets every fourth turn', () => {
+  const { add, makeRoom } = start();
+  add('x', { agoMs: 5000, hasEnded: true });
+  add('y', { agoMs: 2000 });
+  for (const name of 'abcd') add(name);
+  assert.deepEqual(makeRoom(5), ['a', 'b', 'c', 'close x', 'y', 'd']);
+});
+
+test('a thread that stays full still gets a client now and then', () => {
+  const { clock, calls, add } = start();
+  for (const name of 'abc') add(name);
+  clock.advance(2 * pauseMsMax);
+  assert.deepEqual(calls, ['a', 'b']);
+});
+
+test('a port that closes takes only its own clients with it', () => {
+  const { queue, add, makeRoom } = start();
+  add('a');
+  add('b', { port: 'client' });
+  queue.clear('secureClient');
+  assert.deepEqual(makeRoom(9), ['close a', 'b']);
+});

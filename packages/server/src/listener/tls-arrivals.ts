@@ -1,0 +1,93 @@
+import type { Clock, TimerListener } from '@meerkat/engine';
+import { FreshFirstQueue } from '../base/fresh-first-queue.ts';
+import { serverLimits } from '../base/limits.ts';
+import type { PortKind } from '../configuration/settings/server-config.ts';
+import type { Arrival } from '../runtime/accept-sockets.ts';
+
+/**
+ * The TLS clients that wait until an I/O thread can start their handshakes.
+ *
+ * In a crowd, most attempts end before their turn. Passing a socket to a thread costs a third of a
+ * handshake, so these alone could take all the time. Here, an attempt costs only its accept, and
+ * one whose client has left is dropped.
+ */
+export class TlsArrivals implements TimerListener {
+  readonly #clock: Clock;
+  readonly #hasRoom: () => boolean;
+  readonly #open: (client: TlsArrival) => void;
+  readonly #queue = new FreshFirstQueue<TlsArrival>(({ acceptedMs }) => acceptedMs);
+  #timer = 0;
+  #passedMs = Number.NEGATIVE_INFINITY;
+
+  /** @param hasRoom see `TlsLayer` */
+  constructor(clock: Clock, hasRoom: () => boolean, open: (client: TlsArrival) => void) {
+    this.#clock = clock;
+    this.#hasRoom = hasRoom;
+    this.#open = open;
+  }
+
+  get size(): number {
+    return this.#queue.size;
+  }
+
+  /** Whether a new client would have to wait. */
+  get isHolding(): boolean {
+    return this.size > 0 || !this.#hasRoom();
+  }
+
+  countOf(address: string): number {
+    return this.#queue.countOf(address);
+  }
+
+  add(client: TlsArrival): void {
+    if (this.size === 0) this.#passedMs = this.#clock.monotonicMs();
+    this.#queue.add(client);
+    this.#checkLater();
+  }
+
+  /** Passes clients on while there is room. A thread that peers keep full still gets a few. */
+  onTimer(): void {
+    const nowMs = this.#clock.monotonicMs();
+    this.#timer = 0;
+    while (this.#hasRoom() || nowMs - this.#passedMs >= tlsArrivals.pauseMsMax) {
+      const next = this.#queue.take(nowMs, closeIfEnded);
+      if (next === undefined) return;
+      this.#passedMs = nowMs;
+      this.#open(next);
+      if (this.#clock.monotonicMs() - nowMs >= serverLimits.arrivals.admitMs) break;
+    }
+    this.#checkLater();
+  }
+
+  /** Closes the connections of a port, or of both. */
+  clear(portKind?: PortKind): void {
+    const kept: TlsArrival[] = [];
+    this.#queue.take(Number.POSITIVE_INFINITY, (client) => {
+      if (portKind !== undefined && client.portKind !== portKind) kept.push(client);
+      else client.arrival.close();
+      return true;
+    });
+    for (const client of kept) this.#queue.add(client);
+  }
+
+  #checkLater(): void {
+    if (this.#timer === 0 && this.size > 0)
+      this.#timer = this.#clock.startTimer(tlsArrivals.checkMs, this, 0);
+  }
+}
+
+/** A connection that is accepted, and will begin with TLS. */
+export interface TlsArrival {
+  readonly arrival: Arrival;
+  readonly address: string;
+  readonly portKind: PortKind;
+  readonly acceptedMs: number;
+}
+
+const { tlsArrivals } = serverLimits;
+
+function closeIfEnded({ arrival }: TlsArrival): boolean {
+  if (!arrival.hasEnded()) return false;
+  arrival.close();
+  return true;
+}
