@@ -132,7 +132,7 @@ spec:
       annotations:
         meerkat/members: "3"
     spec:
-      terminationGracePeriodSeconds: 210
+      terminationGracePeriodSeconds: 260
       automountServiceAccountToken: false
       enableServiceLinks: false
       securityContext:

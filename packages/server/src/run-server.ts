@@ -99,7 +99,8 @@ export async function runServer(
       const cause = await Promise.race([signal, server.failed, server.restored]);
       clearInterval(inlining);
       if (typeof cause === 'number') return cause;
-      if (cause !== 'restored' && cause !== 'storeIsNew') return await stop(server, cause, log);
+      if (cause !== 'restored' && cause !== 'storeIsNew')
+        return await stop(server, cause, log, () => deadline?.refresh());
       isStoreNew = cause === 'storeIsNew';
       if (inlining !== undefined) resetInliningBudget();
       await server.close();
@@ -138,8 +139,16 @@ function inlineUntilCrowded(
   return timer.unref();
 }
 
-async function stop(server: RunningServer, signal: NodeJS.Signals, log: Log): Promise<ExitCode> {
+/** @param extendDeadline begins the time limit of the stop again */
+async function stop(
+  server: RunningServer,
+  signal: NodeJS.Signals,
+  log: Log,
+  extendDeadline: () => void,
+): Promise<ExitCode> {
   log.info('stopping', { signal });
+  const failure = await Promise.race([server.moveClients(extendDeadline), server.failed]);
+  if (failure !== undefined) return failure;
   await server.close();
   log.info('stopped');
   return ExitCode.ok;

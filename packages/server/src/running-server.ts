@@ -17,6 +17,13 @@ export interface RunningServer {
   readonly failed: Promise<ExitCode>;
   /** Resolves when the files have to be loaded anew: close this server and start a new one. */
   readonly restored: Promise<ReloadCause>;
+  /**
+   * Stops accepting clients, and moves a crowd of them to the other members (`GradualStop`). Call
+   * `close` afterwards. Does not resolve if the server fails meanwhile.
+   *
+   * @param onStep called several times in each second of that
+   */
+  moveClients(onStep: () => void): Promise<void>;
   /** Disconnects clients, makes the log durable and releases the data directories. Idempotent. */
   close(): Promise<void>;
 }

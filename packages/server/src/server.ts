@@ -53,6 +53,7 @@ import { withDiskAdvice } from './messages/disk-advice.ts';
 import { logEnsemble } from './messages/ensemble-log.ts';
 import { logReplica } from './messages/replica-log.ts';
 import { isTurnedAway, unlistedText } from './messages/wait-text.ts';
+import { moveClients } from './move-clients.ts';
 import { NodeClock } from './ports/node-clock.ts';
 import { NodeDisk } from './ports/node-disk.ts';
 import { NodePeerNetwork } from './ports/node-peer-network.ts';
@@ -260,6 +261,18 @@ export class Server implements RunningServer {
     void this.consoleUrl.then(() => {
       const address = this.#admin?.monitor.adminPort ?? null;
       if (address !== null) logAdminStarted(this.#log, this.#config, address);
+    });
+  }
+
+  moveClients(onStep: () => void): Promise<void> {
+    this.#setUp(false);
+    this.#listener.close();
+    return new Promise((resolve) => {
+      moveClients(this.replica, this.#network, this.#clock, (isLast) => {
+        this.#turn.scheduleEnd();
+        if (isLast) resolve();
+        else onStep();
+      });
     });
   }
 

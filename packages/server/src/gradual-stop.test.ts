@@ -1,0 +1,75 @@
+import assert from 'node:assert/strict';
+import { test } from 'node:test';
+import { ManualClock } from '@meerkat/world';
+import { serverLimits } from './base/limits.ts';
+import { GradualStop } from './gradual-stop.ts';
+
+const { underWayMin, moveMsMax, durationMsMax, answerMsMax, stepMs } = serverLimits.gradualStop;
+
+interface Others {
+  /** The time in which they admit one client, ms. */
+  readonly admitMs: number;
+  readonly seesMoves?: boolean;
+  /** Until when each client has a pending write, ms. */
+  readonly writesUntilMs?: number;
+}
+
+/** Stops a member whose clients pause for half a second, and then queue at the others. */
+function stop(count: number, { admitMs, seesMoves = true, writesUntilMs = 0 }: Others) {
+  const clock = new ManualClock();
+  const startMs = clock.monotonicMs();
+  const now = (): number => clock.monotonicMs() - startMs;
+  const movedMs = new Map<number, number>();
+  const result = { tookMs: -1, longestMoveMs: 0, firstClosedMs: -1, closed: [] as number[] };
+  let busyUntilMs = 0;
+  const member = {
+    seesMoves: () => seesMoves,
+    stopReading: () => {},
+    hasPendingWrites: () => now() < writesUntilMs,
+    close: (client: number) => {
+      if (result.closed.push(client) === 1) result.firstClosedMs = now();
+      busyUntilMs = Math.max(busyUntilMs, now() + 500) + admitMs;
+      movedMs.set(client, busyUntilMs);
+      result.longestMoveMs = Math.max(result.longestMoveMs, busyUntilMs - now());
+    },
+    hasMoved: (client: number) => (movedMs.get(client) ?? Infinity) <= now(),
+    onStep: (isLast: boolean) => {
+      if (isLast) result.tookMs = now();
+    },
+  };
+  new GradualStop(clock, member, [...Array(count).keys()]).onTimer();
+  clock.advance(2 * durationMsMax);
+  return result;
+}
+
+test('a member with few clients stops at once, and so does one that sees no moves', () => {
+  for (const { tookMs, closed } of [
+    stop(serverLimits.gradualStop.lastClientsMax, { admitMs: 1 }),
+    stop(5000, { admitMs: 1, seesMoves: false }),
+  ]) {
+    assert.deepEqual([tookMs, closed], [0, []]);
+  }
+});
+
+test('clients move as fast as the others admit them, and none waits for long', () => {
+  for (const [count, admitMs] of [
+    [1500, 15],
+    [10_000, 2],
+  ] as const) {
+    const { tookMs, longestMoveMs, closed } = stop(count, { admitMs });
+    assert.ok(tookMs < count * admitMs + 3000, `${tookMs} ms`);
+    assert.ok(longestMoveMs < 2500, `${longestMoveMs} ms`);
+    assert.ok((count - closed.length) * admitMs < 1500, 'few are left to the stop itself');
+    assert.ok(closed.slice(0, underWayMin).every((client) => client < underWayMin));
+  }
+});
+
+test('a member stops if no client moves, and if all would take too long', () => {
+  assert.equal(stop(5000, { admitMs: Infinity }).tookMs, moveMsMax);
+  assert.equal(stop(50_000, { admitMs: 10 }).tookMs, durationMsMax);
+});
+
+test('a client gets the answers to its pending writes, for a limited time', () => {
+  assert.equal(stop(500, { admitMs: 1, writesUntilMs: 1 }).firstClosedMs, stepMs);
+  assert.equal(stop(500, { admitMs: 1, writesUntilMs: Infinity }).firstClosedMs, answerMsMax);
+});
