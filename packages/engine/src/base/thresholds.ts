@@ -44,6 +44,8 @@ export interface Thresholds {
   readonly spareOutboxesMax: number;
   /** Size of such a buffer, bytes. */
   readonly spareOutboxBytesMax: number;
+  /** Size of the one larger reply buffer that is kept too, bytes. */
+  readonly largeOutboxBytesMax: number;
   /** Number of records of pending changes that are kept for reuse. */
   readonly spareChangeRecordsMax: number;
   /** Number of closed connections whose watches are removed in a turn. */
@@ -135,6 +137,7 @@ export const defaultThresholds: Thresholds = {
   deferredKeptBytesMax: 64 * 1024,
   spareOutboxesMax: 256,
   spareOutboxBytesMax: 256 * 1024,
+  largeOutboxBytesMax: 2 * 1024 * 1024,
   spareChangeRecordsMax: 4096,
   closedConnectionsPerTurn: 16,
   closedWatchesPerTurn: 2000,

@@ -7,6 +7,8 @@ import type { Thresholds } from '../base/thresholds.ts';
  */
 export class OutboxPool {
   readonly #spare: JuteWriter[] = [];
+  /** Is taken first. A long reply is sent at once, so one serves a whole crowd of readers. */
+  #large: JuteWriter | null = null;
   readonly #limits: Thresholds;
 
   constructor(limits: Thresholds) {
@@ -15,14 +17,18 @@ export class OutboxPool {
 
   /** Returns an empty buffer. */
   take(): JuteWriter {
-    return this.#spare.pop()?.clear() ?? new JuteWriter(outboxBytes);
+    const writer = this.#large ?? this.#spare.pop();
+    this.#large = null;
+    return writer?.clear() ?? new JuteWriter(outboxBytes);
   }
 
   /** Returns a buffer to the pool. Drops it when it has grown too large, or the pool is full. */
   release(writer: JuteWriter): void {
-    const { spareOutboxesMax, spareOutboxBytesMax } = this.#limits;
-    if (this.#spare.length < spareOutboxesMax && writer.bytes.length <= spareOutboxBytesMax)
-      this.#spare.push(writer);
+    const { spareOutboxesMax, spareOutboxBytesMax, largeOutboxBytesMax } = this.#limits;
+    const { length } = writer.bytes;
+    if (length > spareOutboxBytesMax) {
+      if (length <= largeOutboxBytesMax) this.#large = writer;
+    } else if (this.#spare.length < spareOutboxesMax) this.#spare.push(writer);
   }
 }
 

@@ -319,6 +319,8 @@ const sendQueue = {
   /** Sizes of the buffers in which they are joined, bytes. */
   chunkBytesMin: 1024,
   chunkBytesMax: 65_536,
+  /** Number of the largest ones that a thread keeps for reuse. */
+  spareChunksMax: 32,
   /** Size of the joined writes that the socket gets at a time, bytes. */
   flushBytes: 1_048_576,
   /** The same for the socket of a client, and for its single writes. */

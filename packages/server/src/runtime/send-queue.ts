@@ -1,5 +1,6 @@
 import { Buffer } from 'node:buffer';
 import type { Socket } from 'node:net';
+import { releaseChunk, suitsChunk, takeChunk } from '../base/chunks.ts';
 import { serverLimits } from '../base/limits.ts';
 
 /**
@@ -11,7 +12,7 @@ export class SendQueue {
   /** Number of bytes that the socket does not have yet. */
   length = 0;
   readonly #socket: Socket;
-  readonly #write: (bytes: Buffer) => void;
+  readonly #write: (bytes: Buffer) => unknown;
   readonly #heldBytesMax: number;
   /** All are full but the last one, which has `#freeBytes` left. */
   readonly #chunks: Buffer[] = [];
@@ -21,10 +22,10 @@ export class SendQueue {
   #end: (() => void) | null = null;
 
   /**
-   * @param write passes bytes to the socket, which may keep them
+   * @param write passes bytes to the socket, which may keep them unless this returns true
    * @param heldBytesMax about how much the socket may hold; default: any number of dense bytes
    */
-  constructor(socket: Socket, write: (bytes: Buffer) => void, heldBytesMax: number = Infinity) {
+  constructor(socket: Socket, write: (bytes: Buffer) => unknown, heldBytesMax: number = Infinity) {
     this.#heldBytesMax = heldBytesMax;
     this.#socket = socket;
     this.#write = write;
@@ -40,7 +41,9 @@ export class SendQueue {
       const fits =
         this.#waitingWrites <= socketWritesMax &&
         this.#socket.writableLength + bytes.length <= this.#heldBytesMax;
-      if (isIdle || bytes.length === 0 || (isDense && fits)) return false;
+      // A copy into a chunk is cheaper for the caller than a new buffer.
+      const isCopied = this.#isBounded && suitsChunk(bytes.length);
+      if (isIdle || bytes.length === 0 || (isDense && fits && !isCopied)) return false;
       this.#awaitSocket();
     }
     for (let at = 0; at < bytes.length; ) {
@@ -60,20 +63,32 @@ export class SendQueue {
     else this.#end = end;
   }
 
-  /** Passes the oldest bytes to the socket, about `bytesMax` of them. */
+  get #isBounded(): boolean {
+    return this.#heldBytesMax !== Infinity;
+  }
+
+  /**
+   * Passes the oldest bytes to the socket, about `bytesMax` of them. A bounded socket gets none
+   * while it is busy, because it would keep their chunk.
+   */
   #flush(bytesMax: number): void {
     for (let left = bytesMax; left > 0 && this.length > 0; ) {
-      const bytes = (this.#chunks.shift() as Buffer).subarray(0, this.length);
+      const chunk = this.#chunks.shift() as Buffer;
+      const bytes = chunk.subarray(0, this.length);
       left -= bytes.length;
       this.length -= bytes.length;
       if (this.length === 0) this.#freeBytes = 0;
-      if (this.#socket.writable) this.#write(bytes);
+      if (!this.#socket.writable) continue;
+      if (this.#write(bytes) === true) releaseChunk(chunk);
+      if (this.#isBounded && this.#socket.writable && this.#socket.writableLength > 0) return;
     }
   }
 
   #addChunk(neededBytes: number): void {
-    this.#freeBytes = Math.min(Math.max(this.length, neededBytes, chunkBytesMin), chunkBytesMax);
-    this.#chunks.push(Buffer.allocUnsafeSlow(this.#freeBytes));
+    const length = Math.min(Math.max(this.length, neededBytes, chunkBytesMin), chunkBytesMax);
+    const chunk = suitsChunk(length) ? takeChunk() : Buffer.allocUnsafeSlow(length);
+    this.#freeBytes = chunk.length;
+    this.#chunks.push(chunk);
   }
 
   /** The callback of an empty write follows those of all earlier writes. */

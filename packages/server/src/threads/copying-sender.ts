@@ -1,5 +1,5 @@
+import { suitsChunk, takeChunk } from '../base/chunks.ts';
 import type { ClientStream } from '../base/client-stream.ts';
-import { serverLimits } from '../base/limits.ts';
 
 /**
  * Sends bytes that are valid only during the call. Node allocates each long `Buffer` separately,
@@ -11,15 +11,14 @@ export class CopyingSender {
   /** Sends a copy of `bytes[0, end)`. */
   send(stream: Pick<ClientStream, 'send' | 'unsentBytes'>, bytes: Uint8Array, end: number): void {
     const source = bytes.subarray(0, end);
-    // A stream with unsent bytes would keep a whole buffer for each further write.
-    if (end < Buffer.poolSize / 2 || end > bufferBytes || stream.unsentBytes > 0) {
+    this.#buffer ??= takeChunk();
+    // A stream with unsent bytes would keep a whole buffer for each further short write.
+    const isShort = end < Buffer.poolSize / 2 || (stream.unsentBytes > 0 && !suitsChunk(end));
+    if (isShort || end > this.#buffer.length) {
       stream.send(Buffer.from(source));
       return;
     }
-    this.#buffer ??= Buffer.allocUnsafeSlow(bufferBytes);
     this.#buffer.set(source);
     if (!stream.send(this.#buffer.subarray(0, end))) this.#buffer = null;
   }
 }
-
-const bufferBytes = serverLimits.ioCreditBytes;

@@ -1,4 +1,5 @@
 import { performance } from 'node:perf_hooks';
+import { releaseChunk, suitsChunk, takeChunk } from '../base/chunks.ts';
 import { serverLimits } from '../base/limits.ts';
 import { Kind } from './records.ts';
 import { type RecordReceiver, Ring } from './ring.ts';
@@ -44,8 +45,11 @@ export class Link<Sent, Received> implements RecordReceiver, RecordSender {
     do {
       const next = Math.min(end, start + this.#outgoing.payloadBytesMax);
       if (this.#backlog.size > 0 || !this.#outgoing.write(kind, stream, bytes, start, next)) {
-        this.#backlog.add({ kind, stream, bytes: Buffer.from(bytes.subarray(start, next)) });
-        this.longBacklogBytes += longBytes(next - start);
+        const length = next - start;
+        const copy = suitsChunk(length) ? takeChunk() : Buffer.allocUnsafe(length);
+        copy.set(bytes.subarray(start, next));
+        this.#backlog.add({ kind, stream, bytes: copy, length });
+        this.longBacklogBytes += longBytes(length);
       }
       start = next;
     } while (start < end);
@@ -62,10 +66,11 @@ export class Link<Sent, Received> implements RecordReceiver, RecordSender {
   onWake(): void {
     if (this.#isClosed) return;
     for (const record of this.#backlog) {
-      const { kind, stream, bytes } = record;
-      if (!this.#outgoing.write(kind, stream, bytes, 0, bytes.length)) break;
+      const { kind, stream, bytes, length } = record;
+      if (!this.#outgoing.write(kind, stream, bytes, 0, length)) break;
+      releaseChunk(bytes);
       this.#backlog.delete(record);
-      this.longBacklogBytes -= longBytes(bytes.length);
+      this.longBacklogBytes -= longBytes(length);
       this.#scheduleWake();
     }
     this.#sliceEndMs = performance.now() + this.#options.sliceMs;
@@ -137,7 +142,9 @@ export interface RecordSender {
 interface WaitingRecord {
   readonly kind: number;
   readonly stream: number;
-  readonly bytes: Uint8Array;
+  /** Has the payload in its first `length` bytes. */
+  readonly bytes: Buffer;
+  readonly length: number;
 }
 
 function longBytes(length: number): number {

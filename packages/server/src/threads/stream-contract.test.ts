@@ -2,6 +2,7 @@ import assert from 'node:assert/strict';
 import { randomBytes } from 'node:crypto';
 import { buffer, text } from 'node:stream/consumers';
 import test, { after, type TestContext } from 'node:test';
+import { setImmediate as nextTurn } from 'node:timers/promises';
 import { ManualClock } from '@meerkat/world';
 import { NegotiatingStream } from '../listener/negotiating-stream.ts';
 import { IoThread } from './io-thread.ts';
@@ -89,6 +90,20 @@ for (const place of process.platform === 'win32'
       assert.ok(!events.isClosed);
       assert.ok((await buffer(client)).equals(long));
       await events.untilClosed();
+    });
+
+    test(`the long replies of one ${kind} never reach the client of another`, async (t) => {
+      const all = [await open(t), await open(t), await open(t)];
+      const replies = all.map(() => randomBytes(3_000_000).fill(0x7f, 0, 4));
+      const received = all.map(({ client }) => buffer(client));
+      for (let at = 0; at < 3_000_000; at += 500_000) {
+        for (const [index, { stream }] of all.entries())
+          stream.send((replies[index] as Buffer).subarray(at, at + 500_000));
+        await nextTurn();
+      }
+      for (const { stream } of all) stream.close();
+      for (const [index, bytes] of (await Promise.all(received)).entries())
+        assert.ok(bytes.equals(replies[index] as Buffer));
     });
 
     test(`a ${kind} is full while its client does not read, and delays no other`, async (t) => {

@@ -31,6 +31,7 @@ const furtherRanges = {
   keeperShortRequestBytes: [4, 100],
   stuckMsMax: [1000, 5000],
   stuckStepMsMax: [50, 250],
+  largeOutboxBytesMax: [0, 16_384],
 } as const;
 
 /** Values that ordinary runs exceed. The type demands a range for each new threshold. */

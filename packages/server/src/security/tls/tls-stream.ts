@@ -18,9 +18,11 @@ export class TlsStream extends SocketStream implements ClientStream, StreamRecei
   /** Whether the end of the client's bytes waits behind held ones. */
   #isEndHeld = false;
   readonly #records: RecordPerFrame;
+  readonly #socket: TLSSocket;
 
   constructor(socket: TLSSocket) {
     super(shareReadBuffer(socket));
+    this.#socket = socket;
     this.#records = new RecordPerFrame(socket);
   }
 
@@ -39,7 +41,7 @@ export class TlsStream extends SocketStream implements ClientStream, StreamRecei
   protected override write(bytes: Buffer): boolean {
     // OpenSSL copies a write at once, though Node counts it as unsent until the next turn. Writes
     // in the meantime are queued without a copy.
-    const isIdle = this.unsentBytes === 0;
+    const isIdle = this.#socket.writableLength === 0;
     if (this.#records.isActive) return this.#records.send(bytes) <= 1 && isIdle;
     return super.write(bytes) || isIdle;
   }
