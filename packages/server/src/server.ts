@@ -382,12 +382,19 @@ export class Server implements RunningServer {
         onWord: (connection, code, argument) => this.#words.onWord(connection, code, argument),
       },
       refuses: (connection) => this.#blocks.refuses(connection),
-      isCongested: () => this.#tls?.threads.isCongested === true || this.#placement.isCongested,
+      isCongested: () => this.#isCongested(),
       handshakeTimeoutMs: this.#config.listener.handshakeTimeoutMs,
       onClosed: (connection) => this.#listener.onClosed(connection),
       onHandshakeTimeout: (connection) => this.#listener.onHandshakeTimeout(connection),
       onUnexpectedTls: (connection) => this.#listener.onUnexpectedTls(connection),
     });
+  }
+
+  /** The usual backlog of a thread can take a starved member longer than a new client waits. */
+  #isCongested(): boolean {
+    const threads = this.#tls?.threads;
+    if (this.#listener.waitingTlsCount > 0 && threads?.isBehind === true) return true;
+    return threads?.isCongested === true || this.#placement.isCongested;
   }
 
   #createClientTls(): ClientTls | null {

@@ -36,6 +36,8 @@ export interface ServerLimits {
     /** Interval at which the others look for room, and after which one passes anyway, ms. */
     readonly checkMs: number;
     readonly pauseMsMax: number;
+    /** Size of the replies before a thread above which long requests wait meanwhile, bytes. */
+    readonly unreadBytesMax: number;
   };
   /** Steps of started TLS handshakes after which a new one starts, even if more steps wait. */
   readonly tlsStepsPerStartMax: number;
@@ -363,7 +365,7 @@ export const serverLimits: ServerLimits = {
   tlsHandshakeBatchMs: 2,
   tlsHandshakeShare: 0.5,
   tlsLate: { afterMs: 1000, startsPerLate: 4 },
-  tlsArrivals: { perThreadMax: 8, checkMs: 5, pauseMsMax: 100 },
+  tlsArrivals: { perThreadMax: 8, checkMs: 5, pauseMsMax: 100, unreadBytesMax: 32 * 1024 },
   tlsStepsPerStartMax: 4,
   tlsLongTurnMs: 30,
   tlsBreakMs: 10,

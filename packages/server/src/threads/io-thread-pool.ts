@@ -31,6 +31,11 @@ export class IoThreadPool<Types extends ProgramTypes> {
     return false;
   }
 
+  /** Whether any thread is behind with a few of them. */
+  get isBehind(): boolean {
+    return [...this.#threads].some((thread) => thread.isBehind);
+  }
+
   /** Number of open streams. */
   get streamCount(): number {
     return [...this.#threads].reduce((sum, thread) => sum + thread.streamCount, 0);

@@ -86,6 +86,11 @@ export class IoThread<Types extends ProgramTypes> implements TimerListener {
     return this.#link.longBacklogBytes > serverLimits.ioBacklogBytesMax && this.isResponsive;
   }
 
+  /** Whether a new socket, or the answer to a handshake or a ping, would wait behind replies. */
+  get isBehind(): boolean {
+    return this.#link.unreadBytes > serverLimits.tlsArrivals.unreadBytesMax && this.isResponsive;
+  }
+
   /** Time that its event loop has not been idle so far, ms. */
   get busyMs(): number {
     return this.#worker?.performance.eventLoopUtilization().active ?? 0;

@@ -34,6 +34,11 @@ export class Link<Sent, Received> implements RecordReceiver, RecordSender {
     return this.#outgoing.readPosition;
   }
 
+  /** Size of the records in the ring to the other thread, bytes. */
+  get unreadBytes(): number {
+    return this.#outgoing.unreadBytes;
+  }
+
   send(
     kind: number,
     stream: number,
