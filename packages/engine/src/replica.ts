@@ -169,7 +169,8 @@ export class Replica implements TimerListener {
 
   #startPasswords(report: RecoveryReport): void {
     const { passwords } = this.state;
-    const warning = loadPasswords(this.#ports.disk, report, passwords);
+    const { hasOtherProgramRun } = this.#storage.history;
+    const warning = loadPasswords(this.#ports.disk, report, passwords, hasOtherProgramRun);
     if (warning !== null) this.#events.onStorageNotice?.(warning);
     const isAlone = this.member === null && report.lastZxid >= 0;
     if (isAlone) passwords.choose(this.config.publicSessionPasswords);

@@ -27,6 +27,7 @@ export function passwordFileOf(versionDirectory: string, state: PasswordState): 
 /**
  * Gives `passwords` the stored state.
  *
+ * @param hasOtherProgramRun its clients have public passwords, which then count for a while
  * @returns a warning if the file is damaged; else null
  * @throws StorageError `formatUnknown`
  */
@@ -34,6 +35,7 @@ export function loadPasswords(
   disk: Disk,
   report: RecoveryReport,
   passwords: SessionPasswords,
+  hasOtherProgramRun: boolean,
 ): string | null {
   const path = `${report.directories.snapshots}/${sessionSecretFile}`;
   const text = readSideFile(disk, path);
@@ -46,8 +48,7 @@ export function loadPasswords(
     passwords.adopt({ ...onlyPublic, isPublic: false });
     return `${path} is damaged. A leader sends its own. If this server leads instead, the clients lose their sessions when they reconnect`;
   }
-  // A program that has written logs beside the chain has given its clients public passwords.
-  const mayBePublic = !stored.isPublic && report.lastZxid >= 0 && report.chain === null;
+  const mayBePublic = !stored.isPublic && report.lastZxid >= 0 && hasOtherProgramRun;
   passwords.adopt({ ...stored, isChanging: stored.isChanging || mayBePublic });
   return null;
 }

@@ -16,6 +16,7 @@ import {
   drawHistoryId,
   type Epochs,
   epochFile,
+  findChain,
   finishAdoption,
   type HistoryRecord,
   historyFiles,
@@ -65,6 +66,11 @@ import { isOfMember, memberFilesError } from './member-files.ts';
 type Change = (changer: DiskChanger) => void;
 
 export class StoredHistory {
+  /**
+   * Whether the last recovery has found transactions of another program. The chain of a member also
+   * lacks logs during a cut or after damage, so that program has to have begun an epoch, too.
+   */
+  hasOtherProgramRun = false;
   /** Why the files are not trusted; null when they are. */
   doubt: StorageError | null = null;
   /** Changes the files while a role runs. */
@@ -180,6 +186,8 @@ export class StoredHistory {
     if (isMember && isLossDecided(disk, dataDir, 'discard')) this.#discard();
     this.#load();
     this.#refuseMemberFiles();
+    const hasOtherEpoch = this.#record !== null && this.#changeByEpochFile() !== null;
+    const hasOtherLogs = hasOtherEpoch && findChain(disk, this.#directories).chain === null;
     let report: RecoveryReport;
     let wasOfMember = false;
     try {
@@ -190,6 +198,7 @@ export class StoredHistory {
       this.#salvage(database, error);
       report = this.#recoverAndProve(database);
     }
+    this.hasOtherProgramRun = isMember ? hasOtherLogs : report.chain === null;
     this.#setAheadAside(report);
     if (isMember ? this.#record !== null : report.lastZxid >= 0) this.followEpochFile();
     this.#endAlone(report.lastZxid);

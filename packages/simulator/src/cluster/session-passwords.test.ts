@@ -156,6 +156,17 @@ test('a damaged secret opens no session to a computed password', () => {
   assertNobodyComputes(cluster);
 });
 
+test('the damaged chains of members open no session to a computed password', () => {
+  const cluster = new ScriptedCluster().start();
+  const owner = cluster.open(cluster.leader, { timeOut });
+  assert.equal(owner.call(...create('/a')).err, ErrorCode.ok);
+  cluster.crash(cluster.members, 'kill');
+  for (const { disk, snapshotDirectory } of cluster.members)
+    disk.place(`${snapshotDirectory}/chain`, utf8('format 1\nmov'));
+  assertNobodyComputes(cluster.start());
+  assert.ok(resumes(cluster, cluster.leader, owner.session));
+});
+
 test('the secret that a removed member knows ends, and the sessions go on', () => {
   const { digestAuth } = defaultReplicaConfig;
   const config = { digestAuth: { ...digestAuth, superDigest: new Secret(digestId) } };
