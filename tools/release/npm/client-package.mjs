@@ -20,7 +20,7 @@ const entries = {
 
 /** The modules of the shared chunks; the first match counts. Others stay in their entry point. */
 const namedChunks = {
-  errors: /\/(client|protocol)\/dist\/(.*\/)?errors\.js$/,
+  errors: /\/(client|protocol)\/dist\/(.*\/)?(errors|shared-classes)\.js$/,
   kerberos: /\/security\/dist\/sasl\//,
   client: /\/(protocol\/dist(?!\/node)|client\/dist\/(?!node|recipes)\w+)\//,
 };
