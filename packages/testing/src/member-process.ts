@@ -1,4 +1,4 @@
-import { createHash, randomUUID } from 'node:crypto';
+import { createHash, createHmac, randomUUID } from 'node:crypto';
 import { type Random, Replica, type ReplicaConfig } from '@meerkat/engine';
 import {
   type PeerFabric,
@@ -6,7 +6,6 @@ import {
   type SimulatedConnection,
   SimulatedNetwork,
   type SimulatedPeerNetwork,
-  simulatedSigner,
 } from '@meerkat/world';
 import type { EnsembleTime } from './ensemble-time.ts';
 import type { MemberWords, StartedMember } from './hooks/index.ts';
@@ -90,7 +89,10 @@ export class MemberProcess {
         },
       },
       {
-        passwordSigner: simulatedSigner(randomUUID()),
+        passwordSigner: {
+          drawSecret: () => randomUUID(),
+          sign: (secret, message) => createHmac('sha256', secret).update(message).digest(),
+        },
         digestHash: (bytes) => createHash('sha1').update(bytes).digest(),
         admitSession: () => true,
       },
