@@ -24,6 +24,7 @@ export * from './base/replica-config.ts';
 export type * from './base/role-end-reason.ts';
 export { ServerCounters } from './base/server-counters.ts';
 export { LatencySummary, Summary, stepStartMs } from './base/summary.ts';
+export { Tally } from './base/tally.ts';
 export * from './base/thresholds.ts';
 export type { WaitingTime } from './base/waiting-time.ts';
 export {

@@ -370,7 +370,10 @@ export class Server implements RunningServer {
       clock: this.#clock,
       turn: this.#turn,
       events: {
-        onClientOpened: (id, info) => this.replica.onClientOpened(id, info),
+        onClientOpened: (id, info) => {
+          if (info.secure) this.#listener.tlsArrivals.onSuccess();
+          this.replica.onClientOpened(id, info);
+        },
         onClientBytes: (id, bytes, start, end) => {
           this.replica.onClientBytes(id, bytes, start, end);
         },
@@ -383,6 +386,7 @@ export class Server implements RunningServer {
       },
       refuses: (connection) => this.#blocks.refuses(connection),
       isCongested: () => this.#isCongested(),
+      takeRequestUnits: () => this.#listener.tlsArrivals.takeRequestUnits(),
       handshakeTimeoutMs: this.#config.listener.handshakeTimeoutMs,
       onClosed: (connection) => this.#listener.onClosed(connection),
       onHandshakeTimeout: (connection) => this.#listener.onHandshakeTimeout(connection),
@@ -393,7 +397,7 @@ export class Server implements RunningServer {
   /** The usual backlog of a thread can take a starved member longer than a new client waits. */
   #isCongested(): boolean {
     const threads = this.#tls?.threads;
-    if (this.#listener.waitingTlsCount > 0 && threads?.isBehind === true) return true;
+    if (this.#listener.tlsArrivals.size > 0 && threads?.isBehind === true) return true;
     return threads?.isCongested === true || this.#placement.isCongested;
   }
 
@@ -452,7 +456,7 @@ export class Server implements RunningServer {
       portOf: (kind) => this.#listener.portOf(kind),
       featureMetrics: () => [
         ...this.#placement.metrics(this.#tls?.threads ?? null),
-        ...tlsMetrics(this.#tls, this.#security.tlsEndpoints, this.#listener.waitingTlsCount),
+        ...tlsMetrics(this.#tls, this.#security.tlsEndpoints, this.#listener.tlsArrivals.size),
         ...(this.#security.clientSasl?.metrics ?? []),
         ...(this.#audit?.metrics() ?? []),
         ...memberMetrics(this.#config, this.#peers, this.#security.members),

@@ -629,3 +629,6 @@ export const auditLimits = {
   /** Estimated size of a line without its path and its identities, bytes. */
   lineBytes: 160,
 } as const;
+
+/** The frames with which a client returns: handshake, sign-in, watches, and a few requests. */
+export const admissionFramesMax = 8;

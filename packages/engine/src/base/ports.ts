@@ -54,6 +54,11 @@ export interface Network {
    */
   readonly isCongested?: boolean;
   /**
+   * Returns the cost units that handshakes have earned for requests since the last call. Default:
+   * infinite, which means that no crowd waits for handshakes. See `RequestAllowance`.
+   */
+  takeRequestUnits?(): number;
+  /**
    * Closes a connection after everything was sent. `Replica.onClientClosed` follows as a later
    * event.
    */

@@ -20,6 +20,11 @@ export class TurnBudget {
     this.#limits = limits;
   }
 
+  /** The work since the beginning of this budget. */
+  get units(): number {
+    return this.#units;
+  }
+
   /** Begins the next budget. */
   renew(): void {
     this.isSpent = false;

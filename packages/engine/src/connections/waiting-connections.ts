@@ -1,5 +1,6 @@
 import type { Thresholds } from '../base/thresholds.ts';
 import type { ClientConnection } from './client-connection.ts';
+import { RequestAllowance } from './request-allowance.ts';
 import type { UnsentReplies } from './unsent-replies.ts';
 
 /**
@@ -11,6 +12,9 @@ export class WaitingConnections {
   readonly ready: Set<ClientConnection> = new Set();
   /** They wait for their quota, for their client to read, or for a leader. */
   readonly blocked: Set<ClientConnection> = new Set();
+  /** Those of `ready`, and of long requests. Each kind has its own, so neither can take all. */
+  readonly readyAllowance: RequestAllowance;
+  readonly longAllowance: RequestAllowance;
   /** Whether the connection that runs came from `takeLong`. */
   isServingLong = false;
   /** Cost of the long requests of this turn. */
@@ -26,11 +30,14 @@ export class WaitingConnections {
   constructor(limits: Thresholds, unsent: UnsentReplies) {
     this.#limits = limits;
     this.#unsent = unsent;
+    this.readyAllowance = new RequestAllowance(limits);
+    this.longAllowance = new RequestAllowance(limits);
   }
 
   /** Whether a long request may run now. A few may if they overtake no other. */
   get admitsLong(): boolean {
     if (this.isServingLong) return true;
+    if (this.longAllowance.isLimited) return false;
     return this.ready.size + this.#long.size === 0 && this.longUnits < this.#limits.longTurnUnits;
   }
 
@@ -41,7 +48,12 @@ export class WaitingConnections {
 
   /** Whether a request waits only for the next turn. */
   get isBusy(): boolean {
-    return this.ready.size > 0 || this.#nextKey() !== undefined;
+    return (this.ready.size > 0 && !this.readyAllowance.isSpent) || this.#nextKey() !== undefined;
+  }
+
+  /** Whether a request may wait for an allowance, which no event announces. */
+  get awaitsAllowance(): boolean {
+    return this.readyAllowance.isLimited && this.ready.size + this.#long.size > 0;
   }
 
   /** Adds a connection whose next request is long. */
@@ -78,7 +90,7 @@ export class WaitingConnections {
   }
 
   #nextKey(): string | undefined {
-    if (this.#long.size === 0) return undefined;
+    if (this.#long.size === 0 || this.longAllowance.isSpent) return undefined;
     if (this.#unsent.isFull) return this.#long.has(begunAnswers) ? begunAnswers : undefined;
     for (const key of this.#long.keys()) if (this.#unsent.hasRoomAt(key)) return key;
     return undefined;

@@ -291,7 +291,7 @@ export class ClientIntake implements ReplySink, DispatchHost, OpeningHost, Reply
     this.ruleEnforcement.refresh(this.#host.clock.wallMs());
     this.#state.audit?.flush();
     this.#flow.endTurn();
-    this.#order.endTurn();
+    this.#order.endTurn(this.#host.network.takeRequestUnits?.() ?? Number.POSITIVE_INFINITY);
     this.#dispatcher.writes.submitted?.removeAnswered();
     const { longLists } = this.#state;
     if (longLists.size > 0) longLists.prune(this.clock.nowMs, !this.queues.isEmpty);
@@ -306,7 +306,7 @@ export class ClientIntake implements ReplySink, DispatchHost, OpeningHost, Reply
   /** Whether work is left for another turn, which should follow within a millisecond. */
   get hasMoreWork(): boolean {
     if (this.isBusy || this.fairService.overQuotaCount > 0 || this.unsent.isCongested) return true;
-    return this.connections.hasWatchesOfClosed || this.#isRoundDue;
+    return this.queues.awaitsAllowance || this.connections.hasWatchesOfClosed || this.#isRoundDue;
   }
 
   /** Whether a connection waits until a client has read more. Flush again soon. */

@@ -16,7 +16,11 @@
  *   crowd that reads a large znode does not delay the short requests. Long requests also wait for
  *   room for their replies (`UnsentReplies`).
  * - The requests of a client that floods the server wait for their quota (`FairService`).
+ *
+ * While a crowd waits for its TLS handshakes, requests get only a `RequestAllowance`. The first
+ * ones of a connection need none: they sign in and set watches, which is part of the admission.
  */
+import { admissionFramesMax } from '../base/limits.ts';
 import { isPing } from '../connections/backlog.ts';
 import { type ClientConnection, ConnectionPhase } from '../connections/client-connection.ts';
 import type { DispatchHost } from './dispatch-host.ts';
@@ -36,14 +40,13 @@ export class TurnOrder {
 
   /** Handles bytes of a client, which are valid during the call. */
   receive(connection: ClientConnection, bytes: Uint8Array, start: number, end: number): void {
-    const { clock, turn, queues } = this.#host;
+    const { clock, turn } = this.#host;
     clock.refresh();
     turn.check(clock.nowMs);
     const isBehind = hasBacklog(connection);
     let at = start;
     if (!isBehind && !this.#isHeld(connection)) {
-      const hasTurn = !turn.isSpent && queues.ready.size === 0;
-      if (hasTurn || isUrgent(connection, bytes, start, end))
+      if (this.#hasTurn(connection) || isUrgent(connection, bytes, start, end))
         at = this.#flow.run(connection, bytes, start, end);
     }
     if (at === end) return;
@@ -61,24 +64,35 @@ export class TurnOrder {
     this.#unblock();
     turn.renew();
     for (const connection of queues.ready) {
+      if (queues.readyAllowance.isSpent) break;
       queues.ready.delete(connection);
+      const { units } = turn;
       this.#serve(connection);
+      queues.readyAllowance.spend(turn.units - units);
       if (turn.isSpent) break;
     }
     turn.renew();
     while (!turn.isSpent) {
       const connection = queues.takeLong();
       if (connection === undefined) break;
+      const { units } = turn;
       this.#serveLong(connection);
+      queues.longAllowance.spend(turn.units - units);
     }
   }
 
-  /** Renews the budget, and finds the connections that can continue. */
-  endTurn(): void {
+  /**
+   * Renews the budget, and finds the connections that can continue.
+   *
+   * @param grantedUnits see `Network.takeRequestUnits`
+   */
+  endTurn(grantedUnits: number): void {
     const { turn, queues, unsent, isHolding } = this.#host;
     turn.renew();
     unsent.checkNetwork();
     queues.longUnits = 0;
+    queues.readyAllowance.grant(grantedUnits);
+    queues.longAllowance.grant(grantedUnits);
     if (!isHolding) this.#unblock();
   }
 
@@ -96,6 +110,13 @@ export class TurnOrder {
       if (connection.phase === ConnectionPhase.closed) return;
       this.#flow.runBacklog(connection, backlog);
     }
+  }
+
+  #hasTurn(connection: ClientConnection): boolean {
+    const { turn, queues } = this.#host;
+    if (turn.isSpent) return false;
+    if (queues.readyAllowance.isLimited) return connection.stats.received < admissionFramesMax;
+    return queues.ready.size === 0;
   }
 
   #serve(connection: ClientConnection): void {

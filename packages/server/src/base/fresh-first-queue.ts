@@ -1,3 +1,4 @@
+import { Tally } from '@meerkat/engine';
 import { FairQueue } from './fair-queue.ts';
 import { serverLimits } from './limits.ts';
 
@@ -6,12 +7,16 @@ import { serverLimits } from './limits.ts';
  *
  * A client gives an attempt only a few seconds. If more arrive than the processor can serve, the
  * oldest one is about to leave, and strict order would waste all work. So one that has waited for a
- * second is *late*, and gets only every fourth start while newer ones wait.
+ * while is *late*. Late ones come after the others, and the newest of them first.
+ *
+ * A patient client would never have its turn that way. So every fourth start goes to the oldest
+ * one, unless the one before it has just left.
  */
 export class FreshFirstQueue<Item extends { readonly address: string }> {
   readonly #sinceMsOf: (item: Item) => number;
   readonly #fresh = new FairQueue<Item>();
-  readonly #late = new FairQueue<Item>();
+  readonly #late: Item[] = [];
+  readonly #lateByAddress = new Tally();
   #takeCount = 0;
 
   /** @param sinceMsOf returns when an item has begun to wait */
@@ -20,7 +25,7 @@ export class FreshFirstQueue<Item extends { readonly address: string }> {
   }
 
   get size(): number {
-    return this.#fresh.size + this.#late.size;
+    return this.#fresh.size + this.#late.length;
   }
 
   /** Number of items that were not found late yet. */
@@ -29,7 +34,7 @@ export class FreshFirstQueue<Item extends { readonly address: string }> {
   }
 
   countOf(address: string): number {
-    return this.#fresh.countOf(address) + this.#late.countOf(address);
+    return this.#fresh.countOf(address) + this.#lateByAddress.get(address);
   }
 
   add(item: Item): void {
@@ -39,24 +44,38 @@ export class FreshFirstQueue<Item extends { readonly address: string }> {
   /** Removes an item, if it is in the queue. */
   remove(item: Item): void {
     this.#fresh.remove(item);
-    this.#late.remove(item);
+    const index = this.#late.indexOf(item);
+    if (index >= 0) this.#uncount(this.#late.splice(index, 1)[0]);
   }
 
   /** @param drops returns true for an item that is to be removed without a turn */
   take(nowMs: number, drops: (item: Item) => boolean = () => false): Item | undefined {
     const { afterMs, startsPerLate } = serverLimits.tlsLate;
-    const late = ++this.#takeCount % startsPerLate === 0 ? this.#takeLate(drops) : undefined;
-    if (late !== undefined) return late;
+    const patient = ++this.#takeCount % startsPerLate === 0 ? this.#takePatient(drops) : undefined;
+    if (patient !== undefined) return patient;
     for (let next = this.#fresh.take(); next !== undefined; next = this.#fresh.take()) {
-      if (this.#sinceMsOf(next) <= nowMs - afterMs) this.#late.add(next);
+      if (this.#sinceMsOf(next) <= nowMs - afterMs) this.#addLate(next);
       else if (!drops(next)) return next;
     }
-    return this.#takeLate(drops);
+    let newest = this.#uncount(this.#late.pop());
+    while (newest !== undefined && drops(newest)) newest = this.#uncount(this.#late.pop());
+    return newest;
   }
 
-  #takeLate(drops: (item: Item) => boolean): Item | undefined {
-    let next = this.#late.take();
-    while (next !== undefined && drops(next)) next = this.#late.take();
-    return next;
+  #addLate(item: Item): void {
+    this.#late.push(item);
+    this.#lateByAddress.add(item.address, 1);
+  }
+
+  #takePatient(drops: (item: Item) => boolean): Item | undefined {
+    const late = this.#late;
+    const count = late.length;
+    while (late[0] !== undefined && drops(late[0])) this.#uncount(late.shift());
+    return late.length === count ? this.#uncount(late.shift()) : undefined;
+  }
+
+  #uncount(item: Item | undefined): Item | undefined {
+    if (item !== undefined) this.#lateByAddress.add(item.address, -1);
+    return item;
   }
 }

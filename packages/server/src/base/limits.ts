@@ -38,6 +38,11 @@ export interface ServerLimits {
     readonly pauseMsMax: number;
     /** Size of the replies before a thread above which long requests wait meanwhile, bytes. */
     readonly unreadBytesMax: number;
+    /** Cost units of short requests, and as many of long ones, for each handshake in a crowd. */
+    readonly requestUnitsPerStart: number;
+    /** Handshakes come first while one of so many succeeds, and for so many failures in a row. */
+    readonly startsPerSuccess: number;
+    readonly failuresMax: number;
   };
   /** Steps of started TLS handshakes after which a new one starts, even if more steps wait. */
   readonly tlsStepsPerStartMax: number;
@@ -364,8 +369,16 @@ export const serverLimits: ServerLimits = {
   tlsQueueLengthMax: 10_000,
   tlsHandshakeBatchMs: 2,
   tlsHandshakeShare: 0.5,
-  tlsLate: { afterMs: 1000, startsPerLate: 4 },
-  tlsArrivals: { perThreadMax: 8, checkMs: 5, pauseMsMax: 100, unreadBytesMax: 32 * 1024 },
+  tlsLate: { afterMs: 500, startsPerLate: 4 },
+  tlsArrivals: {
+    perThreadMax: 8,
+    checkMs: 5,
+    pauseMsMax: 100,
+    unreadBytesMax: 32 * 1024,
+    requestUnitsPerStart: 48,
+    startsPerSuccess: 4,
+    failuresMax: 64,
+  },
   tlsStepsPerStartMax: 4,
   tlsLongTurnMs: 30,
   tlsBreakMs: 10,

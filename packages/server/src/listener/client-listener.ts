@@ -44,14 +44,15 @@ export interface TlsLayer {
 
 /** Accepts clients on both ports, within common limits, and passes their streams to the network. */
 export class ClientListener {
+  readonly tlsArrivals: TlsArrivals;
   readonly #config: ListenerConfig;
   readonly #network: NodeNetwork;
+  readonly #clock: Clock;
   readonly #log: Log;
   readonly #fallbacks: Fallbacks;
   readonly #tls: TlsLayer | null;
   readonly #sockets: Readonly<Record<PortKind, ListeningSocket>>;
   readonly #arrivals: ArrivalQueue;
-  readonly #tlsArrivals: TlsArrivals;
   readonly #countByAddress = new Map<string, number>();
   readonly #connectionsMax: number;
   /** False until both ports are open, because the replica starts only then. */
@@ -81,11 +82,12 @@ export class ClientListener {
     this.#tls = tls;
     this.#config = config;
     this.#network = network;
+    this.#clock = clock;
     this.#log = log;
     this.#fallbacks = new Fallbacks(log);
     this.#connectionsMax = Math.max(1, descriptors - (tls?.descriptors ?? 0));
     this.#arrivals = new ArrivalQueue(clock, (...admitted) => this.#openOrHold(...admitted));
-    this.#tlsArrivals = new TlsArrivals(
+    this.tlsArrivals = new TlsArrivals(
       clock,
       () => tls?.hasRoom ?? true,
       ({ arrival, portKind, acceptedMs }) => this.#open(arrival, portKind, acceptedMs),
@@ -100,13 +102,8 @@ export class ClientListener {
 
   /** The fraction of the descriptors for clients that is in use. */
   get descriptorUsage(): number {
-    const waiting = this.#arrivals.size + this.waitingTlsCount;
+    const waiting = this.#arrivals.size + this.tlsArrivals.size;
     return (this.#network.connections.size + waiting + this.lentDescriptors) / this.#connectionsMax;
-  }
-
-  /** Number of TLS clients that wait for room in a thread. */
-  get waitingTlsCount(): number {
-    return this.#tlsArrivals.size;
   }
 
   /** The port in use, chosen by the system when the configured one is 0; null if there is none. */
@@ -146,7 +143,7 @@ export class ClientListener {
     this.#log.info(`closing ${kind}Port, which a reconfiguration has removed`);
     this.#sockets[kind].moveTo(null);
     this.#arrivals.clear(kind);
-    this.#tlsArrivals.clear(kind);
+    this.tlsArrivals.clear(kind);
     for (const { id, portKind } of this.#network.connections.values()) {
       if (portKind === kind) this.#network.close(id);
     }
@@ -156,7 +153,7 @@ export class ClientListener {
   close(): void {
     for (const socket of Object.values(this.#sockets)) socket.close();
     this.#arrivals.clear();
-    this.#tlsArrivals.clear();
+    this.tlsArrivals.clear();
   }
 
   /** Takes over a stream within this process. Returns false if a limit is reached. */
@@ -201,10 +198,13 @@ export class ClientListener {
 
   #onArrival(arrival: Arrival, portKind: PortKind): void {
     const arrivals = this.#arrivals;
+    this.#network.onAccepted(this.#admitSome);
+    // TLS hides the timeout of a session, so reading the first bytes would not rank a crowd.
+    if (portKind === 'secureClient' && this.#hold(arrival, portKind, this.#clock.monotonicMs()))
+      return;
     arrivals.add(arrival, portKind);
     if (this.descriptorUsage > 1) arrivals.passLast();
     else if (arrivals.size > serverLimits.arrivals.waitingMax) arrivals.admit(0);
-    this.#network.onAccepted(this.#admitSome);
   }
 
   readonly #admitSome = (durationMs: number): boolean => {
@@ -212,19 +212,27 @@ export class ClientListener {
     return this.#arrivals.size > 0;
   };
 
-  /** A client that may exceed a limit does not wait, so that it holds no descriptor meanwhile. */
   #openOrHold(arrival: Arrival, portKind: PortKind, acceptedMs: number): void {
-    const [held, { maxClientCnxns, portUnification }] = [this.#tlsArrivals, this.#config];
     const isTls =
-      portKind === 'secureClient' || (portUnification && arrival.received[0] === tlsFirstByte);
+      portKind === 'secureClient' ||
+      (this.#config.portUnification && arrival.received[0] === tlsFirstByte);
+    if (!isTls || !this.#hold(arrival, portKind, acceptedMs))
+      this.#open(arrival, portKind, acceptedMs);
+  }
+
+  /**
+   * Returns whether a TLS client now waits for room in a thread. One that may exceed a limit does
+   * not wait, so that it holds no descriptor meanwhile.
+   */
+  #hold(arrival: Arrival, portKind: PortKind, acceptedMs: number): boolean {
+    const [held, { maxClientCnxns }] = [this.tlsArrivals, this.#config];
     const hasPlace = held.size < serverLimits.tlsQueueLengthMax && this.descriptorUsage < 1;
-    if (isTls && hasPlace && held.isHolding) {
-      const address = plainAddress(arrival.address());
-      const count = (this.#countByAddress.get(address) ?? 0) + held.countOf(address);
-      if (maxClientCnxns === 0 || count < maxClientCnxns)
-        return held.add({ arrival, address, portKind, acceptedMs });
-    }
-    this.#open(arrival, portKind, acceptedMs);
+    if (!hasPlace || !held.isHolding) return false;
+    const address = plainAddress(arrival.address());
+    const count = (this.#countByAddress.get(address) ?? 0) + held.countOf(address);
+    if (maxClientCnxns > 0 && count >= maxClientCnxns) return false;
+    held.add({ arrival, address, portKind, acceptedMs });
+    return true;
   }
 
   #open(arrival: Arrival, portKind: PortKind, acceptedMs: number): void {

@@ -53,6 +53,8 @@ export interface NodeNetworkOptions {
   readonly words: WordListener;
   /** See `Network`. Default: never. */
   readonly isCongested?: () => boolean;
+  /** See `Network`. Default: infinite. */
+  readonly takeRequestUnits?: () => number;
   /** Whether a connection is closed at its first bytes, be they a word. Default: never. */
   readonly refuses?: (connection: ClientConnection) => boolean;
   /** Time limit for the connect request, ms. */
@@ -109,6 +111,10 @@ export class NodeNetwork implements Network, ConnectionEvents {
 
   get isCongested(): boolean {
     return this.#options.isCongested?.() === true;
+  }
+
+  takeRequestUnits(): number {
+    return this.#options.takeRequestUnits?.() ?? Number.POSITIVE_INFINITY;
   }
 
   /** See `Turn.onAccepted`. */

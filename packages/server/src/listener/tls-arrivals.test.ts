@@ -5,7 +5,7 @@ import { serverLimits } from '../base/limits.ts';
 import type { PortKind } from '../configuration/settings/server-config.ts';
 import { TlsArrivals } from './tls-arrivals.ts';
 
-const { checkMs, pauseMsMax } = serverLimits.tlsArrivals;
+const { checkMs, pauseMsMax, requestUnitsPerStart } = serverLimits.tlsArrivals;
 
 /** The first letter of a name is the address. */
 function start() {
@@ -62,12 +62,37 @@ test('a client that has left gets no handshake, and takes no turn', () => {
   assert.deepEqual(makeRoom(1), ['close a', 'b']);
 });
 
-test('a client that has waited long gets every fourth turn', () => {
+test('clients that have waited long come last, the newest first', () => {
+  const { add, makeRoom } = start();
+  add('x', { agoMs: 3000 });
+  add('y', { agoMs: 2000 });
+  add('a');
+  assert.deepEqual(makeRoom(3), ['a', 'y', 'x']);
+});
+
+test('the oldest client gets every fourth turn, unless the one before it has just left', () => {
   const { add, makeRoom } = start();
   add('x', { agoMs: 5000, hasEnded: true });
   add('y', { agoMs: 2000 });
-  for (const name of 'abcd') add(name);
-  assert.deepEqual(makeRoom(5), ['a', 'b', 'c', 'close x', 'y', 'd']);
+  for (const name of 'abcdefgh') add(name);
+  assert.deepEqual(makeRoom(9), ['a', 'b', 'c', 'close x', 'd', 'e', 'f', 'g', 'y', 'h']);
+});
+
+test('requests get an allowance only while clients are late and handshakes succeed', () => {
+  const { queue, add, makeRoom } = start();
+  const unitsAfter = (room: number): number => {
+    makeRoom(room);
+    return queue.takeRequestUnits();
+  };
+  queue.onSuccess();
+  for (const name of 'ab') add(name);
+  assert.equal(unitsAfter(1), Infinity);
+  for (const name of 'pqrstuvw') add(name, { agoMs: 2000 });
+  assert.deepEqual([unitsAfter(2), unitsAfter(0)], [2 * requestUnitsPerStart, 0]);
+  // The fourth start since the last success.
+  assert.equal(unitsAfter(1), Infinity);
+  queue.onSuccess();
+  assert.deepEqual([unitsAfter(1), unitsAfter(9)], [requestUnitsPerStart, Infinity]);
 });
 
 test('a thread that stays full still gets a client now and then', () => {

@@ -10,6 +10,9 @@ import type { Arrival } from '../runtime/accept-sockets.ts';
  * In a crowd, most attempts end before their turn. Passing a socket to a thread costs a third of a
  * handshake, so these alone could take all the time. Here, an attempt costs only its accept, and
  * one whose client has left is dropped.
+ *
+ * While some are late, their handshakes come before the requests of connected clients. That holds
+ * only while enough of them succeed, so peers without a certificate cannot slow requests down.
  */
 export class TlsArrivals implements TimerListener {
   readonly #clock: Clock;
@@ -18,6 +21,9 @@ export class TlsArrivals implements TimerListener {
   readonly #queue = new FreshFirstQueue<TlsArrival>(({ acceptedMs }) => acceptedMs);
   #timer = 0;
   #passedMs = Number.NEGATIVE_INFINITY;
+  /** Number of handshakes that may still fail before requests come first again. */
+  #failuresLeft = 0;
+  #requestUnits = 0;
 
   /** @param hasRoom see `TlsLayer` */
   constructor(clock: Clock, hasRoom: () => boolean, open: (client: TlsArrival) => void) {
@@ -45,6 +51,20 @@ export class TlsArrivals implements TimerListener {
     this.#checkLater();
   }
 
+  /** A TLS client has completed its handshake, and has sent its first bytes. */
+  onSuccess(): void {
+    const { startsPerSuccess, failuresMax } = tlsArrivals;
+    this.#failuresLeft = Math.min(this.#failuresLeft + startsPerSuccess, failuresMax);
+  }
+
+  /** See `Network.takeRequestUnits`. */
+  takeRequestUnits(): number {
+    const units = this.#requestUnits;
+    this.#requestUnits = 0;
+    const hasLate = this.size > this.#queue.freshCount;
+    return hasLate && this.#failuresLeft > 0 ? units : Number.POSITIVE_INFINITY;
+  }
+
   /** Passes clients on while there is room. A thread that peers keep full still gets a few. */
   onTimer(): void {
     const nowMs = this.#clock.monotonicMs();
@@ -53,6 +73,8 @@ export class TlsArrivals implements TimerListener {
       const next = this.#queue.take(nowMs, closeIfEnded);
       if (next === undefined) return;
       this.#passedMs = nowMs;
+      this.#failuresLeft = Math.max(0, this.#failuresLeft - 1);
+      this.#requestUnits += tlsArrivals.requestUnitsPerStart;
       this.#open(next);
       if (this.#clock.monotonicMs() - nowMs >= serverLimits.arrivals.admitMs) break;
     }
@@ -67,7 +89,7 @@ export class TlsArrivals implements TimerListener {
       else client.arrival.close();
       return true;
     });
-    for (const client of kept) this.#queue.add(client);
+    for (const client of kept.sort((a, b) => a.acceptedMs - b.acceptedMs)) this.#queue.add(client);
   }
 
   #checkLater(): void {

@@ -33,7 +33,8 @@ export class IoThreadPool<Types extends ProgramTypes> {
 
   /** Whether any thread is behind with a few of them. */
   get isBehind(): boolean {
-    return [...this.#threads].some((thread) => thread.isBehind);
+    for (const thread of this.#threads) if (thread.isBehind) return true;
+    return false;
   }
 
   /** Number of open streams. */

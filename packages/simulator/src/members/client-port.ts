@@ -62,6 +62,10 @@ export class ClientPort implements Network, PeerListenerEvents, PeerStreamEvents
     return this.#peers.send(connection, bytes, start, end);
   }
 
+  takeRequestUnits(): number {
+    return this.#handshakes.takeRequestUnits();
+  }
+
   unsentBytes(connection: ConnectionId): number {
     return this.#peers.unsentBytes(connection);
   }

@@ -2,8 +2,9 @@ import type { ProcessClock } from '@meerkat/world';
 
 /**
  * The connections of a member that wait for their handshakes, each of which takes processor time.
- * They have the order of the server's `HandshakeQueue`: one that has waited for a second gets only
- * every fourth turn while newer ones wait.
+ * They have the order of the server's `FreshFirstQueue`: those that have waited for half a second
+ * come last, the newest first, but the oldest gets every fourth turn. As in `TlsArrivals`, requests
+ * have only an allowance while some have waited that long.
  */
 export class HandshakeLine {
   readonly #clock: ProcessClock;
@@ -13,6 +14,7 @@ export class HandshakeLine {
   readonly #waiting = new Map<number, Waiting>();
   #turns = 0;
   #isBusy = false;
+  #requestUnits = 0;
 
   constructor(clock: ProcessClock, handshakeMs: () => number, endTurn: () => void) {
     this.#endTurn = endTurn;
@@ -37,12 +39,22 @@ export class HandshakeLine {
     return this.#waiting.delete(stream);
   }
 
+  /** See `Network.takeRequestUnits`. */
+  takeRequestUnits(): number {
+    const units = this.#requestUnits;
+    this.#requestUnits = 0;
+    const [oldest] = this.#waiting.values();
+    const hasLate = oldest !== undefined && oldest.sinceMs <= this.#clock.monotonicMs() - lateMs;
+    return hasLate ? units : Infinity;
+  }
+
   #beginNext(): void {
     const all = [...this.#waiting];
-    const lateMs = ++this.#turns % 4 === 0 ? -Infinity : this.#clock.monotonicMs() - 1000;
-    const next = all.find(([, { sinceMs }]) => sinceMs > lateMs) ?? all[0];
+    const freshMs = ++this.#turns % 4 === 0 ? -Infinity : this.#clock.monotonicMs() - lateMs;
+    const next = all.find(([, { sinceMs }]) => sinceMs > freshMs) ?? all.at(-1);
     this.#isBusy = next !== undefined;
     if (next === undefined) return;
+    this.#requestUnits += requestUnitsPerHandshake;
     const [stream, { sinceMs, open, held }] = next;
     this.#clock.after(this.#handshakeMs(), () => {
       const isOpen = this.remove(stream);
@@ -54,6 +66,9 @@ export class HandshakeLine {
     });
   }
 }
+
+const lateMs = 500;
+const requestUnitsPerHandshake = 48;
 
 interface Waiting {
   readonly sinceMs: number;

@@ -278,3 +278,61 @@ test('an answer in slices does not wait for the room that the events behind it t
     ['reply', 'event'],
   );
 });
+
+/** A server whose network has a crowd at its handshakes, and clients from before that crowd. */
+function serverWithCrowd(clientCount: number) {
+  const server = new InProcessServer().start();
+  const clients = Array.from({ length: clientCount }, () => ScriptedClient.open(server));
+  clients[0]?.call(...create('/large', { data: new Uint8Array(100_000) }));
+  for (const client of clients) {
+    for (let count = 0; count < 8; count++) client.call(...exists('/'));
+    client.take();
+  }
+  let earned = 0;
+  const takeRequestUnits = (): number => {
+    const units = earned;
+    if (Number.isFinite(earned)) earned = 0;
+    return units;
+  };
+  Object.assign(server.network, { takeRequestUnits });
+  server.replica.onTurnEnd();
+  const earn = (units: number): number => {
+    earned = units;
+    server.advance(10);
+    return clients.filter((client) => client.take().length > 0).length;
+  };
+  return { server, clients, earn };
+}
+
+test('beside a crowd at its handshakes, requests get the work that these have earned', () => {
+  const { clients, earn } = serverWithCrowd(30);
+  for (const client of clients) client.send(...exists('/'));
+  assert.deepEqual([earn(0), earn(20), earn(0), earn(10)], [0, 10, 0, 5]);
+  assert.equal(earn(Number.POSITIVE_INFINITY), 15);
+});
+
+test('a long reply beside such a crowd is paid off, and delays no short request', () => {
+  const { clients, earn } = serverWithCrowd(3);
+  for (const client of clients.slice(1)) client.send(...getData('/large'));
+  assert.equal(earn(100), 1);
+  clients[0]?.send(...exists('/'));
+  assert.deepEqual([earn(100), earn(100), earn(100)], [1, 0, 1]);
+});
+
+test('pings, handshakes and the first requests of a connection wait for no allowance', () => {
+  const { server, clients } = serverWithCrowd(3);
+  const [idle, reader, longReader] = clients as [ScriptedClient, ScriptedClient, ScriptedClient];
+  reader.send(...exists('/'));
+  longReader.send(...getData('/large'));
+  server.advance(3000);
+  for (const client of [idle, reader, longReader]) client.send(OpCode.ping, undefined, -2);
+  const newcomer = new ScriptedClient(server);
+  newcomer.sendHandshake();
+  server.advance(10);
+  newcomer.send(...exists('/'));
+  server.advance(10);
+  assert.deepEqual(
+    [...clients, newcomer].map((client) => client.takeSummary()),
+    [['#-2'], ['#-2'], ['#-2'], ['session 10000', '#1']],
+  );
+});

@@ -94,7 +94,7 @@ test('new handshakes overtake late ones, but cannot keep them out', async () => 
   clock.advance(serverLimits.tlsLate.afterMs);
   for (const name of ['d1', 'd2', 'd3', 'd4']) queue.add(named(name));
   while (started.length < 7) await nextTurn();
-  assert.deepEqual(started, ['d1', 'd2', 'd3', 'a1', 'd4', 'b1', 'c1']);
+  assert.deepEqual(started, ['d1', 'd2', 'd3', 'a1', 'd4', 'c1', 'b1']);
 });
 
 test('after a very long step, all handshakes take a break', async () => {
