@@ -54,9 +54,9 @@ Scenarios (default: throughput):
   failures    lost sessions, disconnects, time without writes and with two holders of a lock after
               faults, under three client libraries; beside the newest release and Java (Linux)
   failures-page writes a summary of the saved failures into docs/internals/performance.md
-  crowd       thousands of sessions under load and after faults, beside Java (Linux)
+  crowd       thousands of sessions under load and after faults, beside Java; writes its figures (Linux)
   crowd-idle  memory and processor time for 50,000 idle sessions, and a stopped follower (Linux)
-  crowd-page  writes a summary of these two into docs/internals/performance.md and the READMEs
+  crowd-rules checks the clients of these two against Java's client, kazoo and Curator (Linux)
   busy        speed and closed connections of three saturated members, beside the newest release
   recipes     requests of each recipe, and the client's time and memory at --sizes; beside Curator
   tools       walks, copies, deletions, imports, undo and history through each interface, at two sizes;
@@ -83,14 +83,14 @@ Options:
   --rows <a,b>         of failures, such as kill, leader-dead or leader-dead-6: see
                        docs/internals/benchmarks.md; of recipes, such as Mutex;
                        of zones: plain, observer, secure, one, many, lock, missed (all);
-                       of crowd: reads, large, list, follower, leader, restart (all);
+                       of crowd: reads, large, list, move, follower, leader, restart (all);
                        of tools: a row or an interface, such as deleteall or http (all)
   --participants <a,b> of recipes, and the instances of pick (10,100,1000)
   --systems <a,b>      of failures: meerkat, release, java, etcd (all but etcd);
                        of secure: meerkat, java, etcd, plain, floor (all);
                        of zones: java, meerkat, early (all);
                        of crowd and crowd-idle: meerkat, release, java (meerkat, java)
-  --results <directory> where failures and crowd save their results (.build/failures, .build/crowd)
+  --results <directory> where failures and crowd write their results (.build/failures, .build/crowd)
   --sizes <a,b>        sessions of crowd (1000,10000) and crowd-idle (50000); znodes of tools (100000,1000000)
                        and of recipes (500,50000), whose locks get a tenth as many waiters
   --transports <a,b>   of crowd: plain, tls (both; crowd-idle: plain)
@@ -141,7 +141,6 @@ const crowdResults = resolve(root, '.build/crowd');
 const ownDefaults = {
   crowd: { warmUpSeconds: 20, results: crowdResults },
   'crowd-idle': { seconds: 10, results: crowdResults },
-  'crowd-page': { results: crowdResults },
   failures: { rounds: 1 },
   zones: { seconds: 2, warmUpSeconds: 5 },
   client: { seconds: 1, warmUpSeconds: 1 },

@@ -7,7 +7,8 @@ import { describeMachine } from '../shared/pages.mjs';
 import { withDirectory } from '../shared/servers.mjs';
 import { writePages } from './page.mjs';
 import { idleRow, idleStopRow, rows } from './rows.mjs';
-import { readSaved, runJob } from './runner.mjs';
+import { crowdRules } from './rules.mjs';
+import { runJob } from './runner.mjs';
 import { buildTools } from './stage.mjs';
 import { formatResults, titleOf } from './tables.mjs';
 
@@ -17,7 +18,7 @@ import { formatResults, titleOf } from './tables.mjs';
 
 /** @typedef {{ configuration: Configuration, rows: readonly Row[] }} Plan */
 
-export const crowdScenarios = { crowd, 'crowd-idle': crowdIdle, 'crowd-page': crowdPage };
+export const crowdScenarios = { crowd, 'crowd-idle': crowdIdle, 'crowd-rules': crowdRules };
 
 /** @type {Configuration['timeoutsMs']} */
 export const usualTimeoutsMs = [10_000, 18_000];
@@ -51,17 +52,6 @@ async function crowdIdle(settings) {
         ],
   );
   await run(plans, { ...settings, warmUpSeconds: 0 }, 'crowd-idle');
-}
-
-/** @param {BenchSettings} settings */
-async function crowdPage({ results }) {
-  const saved = readSaved(results).filter(({ system }) => system !== 'release');
-  const dates = saved.flatMap((one) => Object.values(one.rows).map(({ date }) => date)).sort();
-  const lastDate = dates.at(-1)?.slice(0, 10);
-  if (lastDate === undefined) {
-    throw new Error(`Cannot write the page: ${results} has no figures. Run npm run bench -- crowd`);
-  }
-  writePages(saved, `Measured on ${lastDate}, on ${describeMachine()}.`);
 }
 
 /**
@@ -110,17 +100,25 @@ async function run(plans, settings, scenario) {
     throw new Error(`Cannot measure ${sessions} sessions: raise the limit of ulimit -n`);
   }
   for (const system of chosen) await system.version();
+  /** @type {import('./runner.mjs').Result[]} */
+  const results = [];
   await withDirectory(settings.data, async (directory) => {
     const tools = await buildTools(directory);
     for (const plan of plans) {
       for (const { name } of chosen) {
-        // One ensemble that does not recover must not cost the other figures.
-        await runJob({ ...plan, system: name }, tools, settings).catch((error) => {
+        try {
+          results.push(await runJob({ ...plan, system: name }, tools, settings));
+        } catch (error) {
+          // One ensemble that does not recover must not cost the other figures.
           console.error(`${titleOf(plan.configuration)}: ${name} has failed:`, error);
           process.exitCode = 1;
-        });
+        }
       }
     }
   });
-  console.log(`\n${formatResults(readSaved(settings.results), candidates, scenario)}`);
+  console.log(`\n${formatResults(results, candidates, scenario)}`);
+  if (settings.systems !== undefined || settings.only || settings.rows !== undefined) return;
+  const date = new Date().toISOString().slice(0, 10);
+  const command = `npm run bench -- ${process.argv.slice(2).join(' ')}`;
+  writePages(results, `Measured with \`${command}\` on ${date}, on\n${describeMachine()}.`);
 }

@@ -9,6 +9,7 @@ import { track } from '../../tests/dist/harness/child-processes.js';
  * @typedef {object} LoadState
  * @property {number} lost
  * @property {number} lostCurator those of them with Curator's rules
+ * @property {number} lostKazoo those with kazoo's
  * @property {number} away not lost, but without a connection
  * @property {number} waiting with a request in flight
  * @property {number} owing
@@ -61,6 +62,7 @@ export class Load {
     return states.reduce((one, other) => ({
       lost: one.lost + other.lost,
       lostCurator: one.lostCurator + other.lostCurator,
+      lostKazoo: one.lostKazoo + other.lostKazoo,
       away: one.away + other.away,
       waiting: one.waiting + other.waiting,
       owing: one.owing + other.owing,

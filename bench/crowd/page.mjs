@@ -1,81 +1,50 @@
-// Writes a summary of the saved figures into docs/internals/performance.md and the READMEs.
+// Writes a summary of the figures of a run into docs/internals/performance.md and the READMEs.
 import { writeBlocks } from '../shared/pages.mjs';
 import { formatTable, rounded } from '../shared/table.mjs';
 import { idleRow, idleStopRow, rows } from './rows.mjs';
 import { configurationsOf, titleOf } from './tables.mjs';
 
 /** @import { Figures, Row } from './rows.mjs' */
-/** @import { Saved } from './runner.mjs' */
+/** @import { Result } from './runner.mjs' */
 
 /**
  * A row that both systems have run.
- * @typedef {{ title: string, sessions: number, row: Row, own: Figures, java: Figures }} Pair
+ * @typedef {{ title: string, row: Row, own: Figures, java: Figures }} Pair
  */
 
-/** The configuration of which the page has all rows: plain sessions without a CPU limit. */
+/** The configuration of the READMEs: plain sessions without a CPU limit. */
 const mainTitle = '10,000';
 
 /**
  * Leaves a block as it is if its figures are missing.
- * @param {Saved[]} saved
- * @param {string} source the date and the machine
+ * @param {Result[]} results
+ * @param {string} source the command, the date and the machine
  */
-export function writePages(saved, source) {
-  const pairs = pairsOf(saved, rows);
-  const main = pairs.filter(({ title }) => title === mainTitle);
-  const others = pairs.filter((pair) => !main.includes(pair));
-  const behind = others.filter(isBehind);
-  const harmed = others.filter((pair) => !behind.includes(pair) && isHarmed(pair.own));
-  const idle = pairsOf(saved, [idleRow, idleStopRow]);
-  const tables = [
-    tableOf('With neither TLS nor a CPU limit:', main),
-    tableOf('The other rows in which ZooKeeper is better:', behind),
-    tableOf('The other rows in which Meerkat loses sessions, or leaves some waiting:', harmed),
-  ];
+export function writePages(results, source) {
+  const pairs = pairsOf(results, rows);
+  const idle = pairsOf(results, [idleRow, idleStopRow]);
   writeBlocks('docs/internals/performance.md', {
-    ...(pairs.length > 0 && { crowd: [source, ...tables.flat()].join('\n\n') }),
-    ...(idle.length > 0 && { 'crowd-idle': tableOf(source, idle).join('\n\n') }),
+    ...(pairs.length > 0 && { crowd: `${source}\n\n${tableOf(pairs)}` }),
+    ...(idle.length > 0 && { 'crowd-idle': `${source}\n\n${tableOf(idle)}` }),
   });
-  writeHeadlines(main);
+  writeHeadlines(pairs.filter(({ title }) => title === mainTitle));
 }
 
 /**
- * @param {Saved[]} saved
+ * @param {Result[]} results
  * @param {readonly Row[]} wanted
  * @returns {Pair[]}
  */
-function pairsOf(saved, wanted) {
-  return configurationsOf(saved).flatMap((title) => {
-    const equal = saved.filter(({ configuration }) => titleOf(configuration) === title);
-    const sessions = equal[0]?.configuration.sessions ?? 0;
+function pairsOf(results, wanted) {
+  return configurationsOf(results).flatMap((title) => {
+    const equal = results.filter(({ configuration }) => titleOf(configuration) === title);
     return wanted.flatMap((row) => {
       const [own, java] = ['meerkat', 'java'].map(
         (name) => equal.find((one) => one.system === name && row.name in one.rows)?.rows[row.name],
       );
-      return own && java ? [{ title, sessions, row, own, java }] : [];
+      return own && java ? [{ title, row, own, java }] : [];
     });
   });
-}
-
-/** @param {Pair} pair */
-function isBehind({ own, java }) {
-  const theirs = costsOf(java);
-  return costsOf(own).some((cost, index) => cost > (theirs[index] ?? 0));
-}
-
-/**
- * Returns the figures of which less is better.
- * @param {Figures} figures
- */
-function costsOf(figures) {
-  const { perSecond = 0, p99Ms = 0, lost, lostHolderTimeoutsMs, disconnects } = figures;
-  const harm = [lost, lostHolderTimeoutsMs.length, disconnects, figures.twoHoldersMs];
-  return [-perSecond, p99Ms, secondsOf(figures), ...harm, figures.elections, figures.crashes];
-}
-
-/** @param {Figures} figures */
-function isHarmed({ lost, lostHolderTimeoutsMs, unanswered = 0 }) {
-  return lost + lostHolderTimeoutsMs.length + unanswered > 0;
 }
 
 /** @param {Figures} figures */
@@ -83,34 +52,32 @@ function secondsOf({ doneMs = Number.POSITIVE_INFINITY }) {
   return Math.round(doneMs / 100) / 10;
 }
 
-/**
- * Returns the caption and the table, or nothing without rows.
- * @param {string} caption
- * @param {Pair[]} pairs
- */
-function tableOf(caption, pairs) {
-  const lines = pairs.map(({ title, sessions, row, own, java }, index) => [
+/** @param {Pair[]} pairs */
+function tableOf(pairs) {
+  const lines = pairs.map(({ title, row, own, java }, index) => [
     title === pairs[index - 1]?.title ? '' : title,
     row.title,
-    cellOf(own, java, sessions),
-    cellOf(java, own, sessions),
+    cellOf(own, java),
+    cellOf(java, own),
   ]);
   const head = ['Sessions', 'Row', 'Meerkat', 'ZooKeeper'];
-  return lines.length > 0 ? [caption, formatTable(head, lines, head.length)] : [];
+  return formatTable(head, lines, head.length);
 }
 
 /**
  * @param {Figures} figures
  * @param {Figures} other those of the other system
- * @param {number} sessions
  */
-function cellOf(figures, other, sessions) {
-  const { lost, disconnects, twoHoldersMs, elections, crashes, unanswered = 0 } = figures;
+function cellOf(figures, other) {
+  const { lost, lostCurator, disconnects, twoHoldersMs, elections, crashes } = figures;
+  const { unanswered = 0, membersUs } = figures;
   const holders = figures.lostHolderTimeoutsMs.length;
   const parts = [
     resultOf(figures),
+    membersUs !== undefined && `${rounded(membersUs)} µs each`,
     unanswered > 0 && `${rounded(unanswered)} wait`,
-    lost + holders > 0 && `lost ${lost === sessions ? 'all' : rounded(lost)} + ${holders}`,
+    lost + holders > 0 &&
+      `lost ${[lost - lostCurator, lostCurator, holders].map(rounded).join(' + ')}`,
     disconnects > 0 && `disconnected ${rounded(disconnects)}`,
     twoHoldersMs > 0 && `two holders for ${rounded(twoHoldersMs / 1000)} s`,
     elections > other.elections && `elections ${elections}`,

@@ -15,6 +15,7 @@ import { cpuMs, residentBytes } from '../shared/servers.mjs';
  * @property {number} [perSecond]
  * @property {number} [p99Ms]
  * @property {number} [slowestMs]
+ * @property {number} [membersUs] their processor time for each request, or for each session
  * @property {number} [compilingCores] used by Java's compilers meanwhile
  * @property {number[]} [memberBytes] resident
  * @property {number[]} [memberCores]
@@ -39,6 +40,7 @@ export const rows = [
   { name: 'reads', title: 'all read in a loop', run: readInLoop },
   { name: 'large', title: 'watchers read 500 KB', run: (stage) => wake(stage, 'large') },
   { name: 'list', title: 'watchers list 1,000', run: (stage) => wake(stage, 'list') },
+  { name: 'move', title: 'all move, 100 at a time', run: moveAll },
   { name: 'follower', title: 'a follower stops', run: stopBesideBusyMembers },
   { name: 'leader', title: 'the leader is killed', run: killLeader },
   { name: 'restart', title: 'all members restart', run: restart },
@@ -63,9 +65,8 @@ export async function measureRow(stage, row, seconds) {
   stage.limit(ensemble.members);
   const { faultyIds = [], ...outcome } = await row.run(stage, scene);
   await load.tell('rest');
-  const after = await load.until(
-    ({ away, waiting }) => away + waiting === 0 && locks.areDecided,
-    stage.waitMsMax,
+  const after = await stage.untilNone(
+    ({ away, waiting }) => away + waiting + Number(!locks.areDecided),
   );
   stage.liftLimits();
   const holders = locks.figures(faultyIds);
@@ -86,8 +87,10 @@ export async function measureRow(stage, row, seconds) {
 }
 
 /** @type {Row['run']} */
-export async function readInLoop({ load }, { seconds }) {
+export async function readInLoop(stage, { seconds }) {
+  const { load } = stage;
   const [startMs, before] = [performance.now(), timesOf(process.pid)];
+  const membersUsFor = countMembersTime(stage);
   const first = await load.tell('read');
   await delay(1000 * seconds);
   const { replies, p99Ms, slowestMs } = await load.tell('rest');
@@ -96,6 +99,7 @@ export async function readInLoop({ load }, { seconds }) {
     perSecond: (1000 * (replies - first.replies)) / elapsedMs,
     p99Ms,
     slowestMs,
+    membersUs: membersUsFor(replies - first.replies),
     compilingCores: (timesOf(process.pid).compilersMs - before.compilersMs) / elapsedMs,
   };
 }
@@ -106,6 +110,7 @@ export async function readInLoop({ load }, { seconds }) {
  */
 export async function wake(stage, read) {
   await stage.load.tell(`wake ${read}`);
+  const membersUsFor = countMembersTime(stage);
   let startMs = 0;
   await stage.withClient(async (zk) => {
     await zk.exists('/crowd');
@@ -113,7 +118,30 @@ export async function wake(stage, read) {
     // The change may take the writer's connection with it. The watchers show whether it was made.
     await zk.setData('/crowd', '').catch(() => {});
   });
-  return untilAnswered(stage, startMs);
+  const outcome = await untilAnswered(stage, startMs);
+  return { ...outcome, membersUs: membersUsFor(stage.configuration.sessions) };
+}
+
+/**
+ * Measures what a returning client costs. With so few at a time, no handshake is wasted.
+ * @type {Row['run']}
+ */
+async function moveAll(stage) {
+  const [startMs, membersUsFor] = [performance.now(), countMembersTime(stage)];
+  await stage.load.tell('move -1');
+  await stage.load.tell('rotate');
+  const outcome = await untilAnswered(stage, startMs);
+  return { ...outcome, membersUs: membersUsFor(stage.configuration.sessions) };
+}
+
+/**
+ * Returns a function that divides the members' processor time from now on by a number, in µs.
+ * @param {Stage} stage
+ */
+function countMembersTime({ ensemble: { members } }) {
+  const sumMs = () => members.reduce((sum, one) => sum + (one.isRunning ? cpuMs(one) : NaN), 0);
+  const beforeMs = sumMs();
+  return (/** @type {number} */ count) => (1000 * (sumMs() - beforeMs)) / count;
 }
 
 /** @type {Row['run']} */
@@ -170,8 +198,8 @@ async function stayIdle({ ensemble: { members } }, { seconds }) {
  * @param {number} startMs
  * @returns {Promise<Outcome>}
  */
-async function untilAnswered({ load, waitMsMax }, startMs) {
-  const { owing, paidAgoMs } = await load.until((state) => state.owing === 0, waitMsMax);
+async function untilAnswered(stage, startMs) {
+  const { owing, paidAgoMs } = await stage.untilNone((state) => state.owing);
   const doneMs = performance.now() - paidAgoMs - startMs;
   // Without any answer, the last one is older than the start.
   return { unanswered: owing, ...(owing === 0 && doneMs > 0 && { doneMs }) };

@@ -1,5 +1,5 @@
-// Runs the rows of a configuration on one ensemble, and saves their figures.
-import { existsSync, mkdirSync, readdirSync, readFileSync, writeFileSync } from 'node:fs';
+// Runs the rows of a configuration on one ensemble.
+import { mkdirSync, readdirSync, readFileSync, writeFileSync } from 'node:fs';
 import { getPriority, setPriority } from 'node:os';
 import { join } from 'node:path';
 import { withDirectory } from '../shared/servers.mjs';
@@ -11,10 +11,10 @@ import { harmOf, resultOf, titleOf } from './tables.mjs';
 /** @import { Configuration, Tools } from './stage.mjs' */
 
 /**
- * @typedef {object} Saved
+ * @typedef {object} Result
  * @property {string} system as in --systems
  * @property {Configuration} configuration
- * @property {Record<string, Figures & { date: string }>} rows by name
+ * @property {Record<string, Figures>} rows by name
  */
 
 /**
@@ -34,37 +34,17 @@ function nameOf({ members, sessions, timeoutsMs, hasTls, cores }) {
 }
 
 /**
- * Returns all results in a folder.
- * @param {string} folder
- */
-export function readSaved(folder) {
-  const names = existsSync(folder) ? readdirSync(folder) : [];
-  return names.filter((name) => name.endsWith('.json')).map((name) => read(join(folder, name)));
-}
-
-/** @param {string} file */
-function read(file) {
-  const saved = /** @type {Saved} */ (JSON.parse(readFileSync(file, 'utf8')));
-  return saved;
-}
-
-/**
- * Replaces the saved figures of these rows, and returns them. The members' logs are saved too.
+ * Returns the figures of the rows, and writes them and the members' logs to `settings.results`.
  * @param {{ system: string, configuration: Configuration, rows: readonly Row[] }} job
  * @param {Tools} tools
  * @param {Settings} settings
- * @returns {Promise<Saved>}
+ * @returns {Promise<Result>}
  */
 export function runJob({ system, configuration, rows }, tools, settings) {
   const path = join(settings.results, `${system}-${nameOf(configuration)}`);
-  const earlier = existsSync(`${path}.json`) ? read(`${path}.json`).rows : {};
-  /** @type {Saved} */
-  const saved = { system, configuration, rows: earlier };
-  // A run that fails must not leave figures of other code.
-  for (const { name } of rows) delete saved.rows[name];
+  /** @type {Result} */
+  const result = { system, configuration, rows: {} };
   mkdirSync(settings.results, { recursive: true });
-  const save = () => writeFileSync(`${path}.json`, JSON.stringify(saved, null, 2));
-  save();
   return withDirectory(settings.data, async (directory) => {
     const startMs = performance.now();
     const tell = (/** @type {string} */ text) => {
@@ -79,13 +59,13 @@ export function runJob({ system, configuration, rows }, tools, settings) {
       await warmUp(stage, settings.warmUpSeconds);
       for (const row of rows) {
         const figures = await measureRow(stage, row, settings.seconds);
-        saved.rows[row.name] = { ...figures, date: new Date().toISOString() };
-        save();
+        result.rows[row.name] = figures;
         tell(`${row.name}: ${harmOf(figures)}; ${resultOf(figures)}`);
       }
-      return saved;
+      return result;
     } finally {
       await stage.close();
+      writeFileSync(`${path}.json`, JSON.stringify(result, null, 2));
       const logs = stage.ensemble.members.map((member) => member.log);
       writeFileSync(`${path}.log`, logs.join('\n'));
     }

@@ -15,6 +15,7 @@ import { Locks } from './locks.mjs';
 
 /** @import { Ensemble } from '../../tests/dist/harness/ensemble.js' */
 /** @import { ServerProcess } from '../../tests/dist/harness/server-process.js' */
+/** @import { LoadState } from './load.mjs' */
 
 /**
  * @typedef {object} Configuration
@@ -27,12 +28,12 @@ import { Locks } from './locks.mjs';
 
 /** @typedef {Awaited<ReturnType<typeof buildTools>>} Tools */
 
-const gatherMsMax = 180_000;
+const waitMsMax = 180_000;
 const stalledMsMax = 15_000;
 /** Java's TLS copies each reply that waits to be sent. */
 const javaHeap = '3g';
 /** It would log each expiry as an error. */
-const quietClient = '-Dorg.slf4j.simpleLogger.log.org.apache.zookeeper=off';
+export const quietClient = '-Dorg.slf4j.simpleLogger.log.org.apache.zookeeper=off';
 
 /** @param {string} directory */
 export async function buildTools(directory) {
@@ -60,8 +61,8 @@ export class Stage {
     const identity = hasTls ? join(tools.tls.user, 'client.pem') : '-';
     this.ensemble = ensemble;
     this.configuration = configuration;
-    /** By then, a session without a member has given up. */
-    this.waitMsMax = (Math.max(...timeoutsMs) * 4) / 3 + 6000;
+    /** By then, a session whose members refuse it has given up. */
+    this.patienceMs = (Math.max(...timeoutsMs) * 4) / 3 + 6000;
     this.load = new Load(tools.crowd, identity, sessions, timeoutsMs, ports);
     this.locks = new Locks(
       ['java', ...(hasTls ? tlsProperties(tools.tls.user) : []), quietClient, ...tools.holders],
@@ -121,7 +122,7 @@ export class Stage {
   async gather() {
     if ((await this.#tryToGather(stalledMsMax)) === 0) return;
     await this.ensemble.kill();
-    const missing = await this.#tryToGather(gatherMsMax);
+    const missing = await this.#tryToGather(waitMsMax);
     if (missing > 0) throw new Error(`Cannot measure: ${missing} sessions do not get ready`);
   }
 
@@ -133,13 +134,22 @@ export class Stage {
     for (const member of this.ensemble.members) if (!member.isRunning) member.start();
     await this.ensemble.untilServing();
     await this.load.tell('gather');
+    const missingOf = (/** @type {LoadState} */ { astray, away, waiting }) =>
+      astray + away + waiting;
+    return missingOf(await this.untilNone(missingOf, patienceMs));
+  }
+
+  /**
+   * Returns the first state in which a number is 0, or has not fallen by 1 % for some time.
+   * @param {(state: LoadState) => number} countOf
+   */
+  untilNone(countOf, patienceMs = this.patienceMs) {
     let [least, progressMs] = [Number.POSITIVE_INFINITY, performance.now()];
-    await this.load.until(({ astray, away, waiting }) => {
-      const missing = astray + away + waiting;
-      if (missing <= 0.99 * least) [least, progressMs] = [missing, performance.now()];
-      return missing === 0 || performance.now() > progressMs + patienceMs;
-    }, gatherMsMax);
-    return least;
+    return this.load.until((state) => {
+      const count = countOf(state);
+      if (count <= 0.99 * least) [least, progressMs] = [count, performance.now()];
+      return count === 0 || performance.now() > progressMs + patienceMs;
+    }, waitMsMax);
   }
 
   /** @param {readonly ServerProcess[]} members */

@@ -1,15 +1,15 @@
-// Formats the saved figures, with the systems side by side.
-import { fixed, formatTable, megabytes, whole } from '../shared/table.mjs';
+// Formats the figures of a run, with the systems side by side.
+import { fixed, formatTable, megabytes, rounded, whole } from '../shared/table.mjs';
 import { idleRow, idleStopRow, rows } from './rows.mjs';
 
 /** @import { Figures } from './rows.mjs' */
-/** @import { Saved } from './runner.mjs' */
+/** @import { Result } from './runner.mjs' */
 /** @import { Configuration } from './stage.mjs' */
 
 /** @typedef {{ name: string, title: string }} Column */
 
 const legend =
-  'Harm: elections / sessions lost, of the crowd + of the lock holders / disconnects of bystanders / s with two holders.';
+  'Harm: elections / sessions lost, of Java and kazoo + of Curator + of the lock holders / disconnects of bystanders / s with two holders.';
 
 /** @param {Configuration} configuration */
 export function titleOf({ members, sessions, hasTls, cores }) {
@@ -19,14 +19,14 @@ export function titleOf({ members, sessions, hasTls, cores }) {
 
 /**
  * Returns the table of the loads and faults, or that of the idle sessions; empty without figures.
- * @param {Saved[]} saved
+ * @param {Result[]} results
  * @param {Column[]} systems
  * @param {'crowd' | 'crowd-idle'} scenario
  */
-export function formatResults(saved, systems, scenario) {
-  const columns = systems.filter(({ name }) => saved.some(({ system }) => system === name));
-  const lines = configurationsOf(saved).flatMap((title) => {
-    const own = saved.filter(({ configuration }) => titleOf(configuration) === title);
+export function formatResults(results, systems, scenario) {
+  const columns = systems.filter(({ name }) => results.some(({ system }) => system === name));
+  const lines = configurationsOf(results).flatMap((title) => {
+    const own = results.filter(({ configuration }) => titleOf(configuration) === title);
     return (scenario === 'crowd' ? rows : [idleRow, idleStopRow])
       .filter(({ name }) => own.some((one) => name in one.rows))
       .map((row, index) => {
@@ -41,9 +41,9 @@ export function formatResults(saved, systems, scenario) {
   return `${legend}\n\n${formatTable(['Sessions', 'Row', ...head, 'Meerkat ÷ ZooKeeper'], lines)}`;
 }
 
-/** @param {Saved[]} saved */
-export function configurationsOf(saved) {
-  const sorted = saved
+/** @param {Result[]} results */
+export function configurationsOf(results) {
+  const sorted = results
     .map(({ configuration }) => configuration)
     .sort(
       (a, b) =>
@@ -58,15 +58,25 @@ export function configurationsOf(saved) {
 /** @param {Figures | undefined} figures */
 export function harmOf(figures) {
   if (figures === undefined) return '-';
-  const { elections, lost, lostHolderTimeoutsMs, disconnects, twoHoldersMs, crashes } = figures;
+  const { elections, lost, lostCurator, disconnects, twoHoldersMs, crashes } = figures;
   const twoHolders = twoHoldersMs === 0 ? '0' : fixed(twoHoldersMs / 1000, 2);
-  const harm = [elections, `${whole(lost)}+${lostHolderTimeoutsMs.length}`, whole(disconnects)];
+  const harm = [
+    elections,
+    [lost - lostCurator, lostCurator, figures.lostHolderTimeoutsMs.length].map(whole).join('+'),
+    whole(disconnects),
+  ];
   return [...harm, twoHolders].join(' / ') + (crashes > 0 ? `, ${crashes} crashed` : '');
 }
 
 /** @param {Figures | undefined} figures */
 export function resultOf(figures) {
   if (figures === undefined) return '-';
+  const { membersUs } = figures;
+  return speedOf(figures) + (membersUs === undefined ? '' : `; ${rounded(membersUs)} µs each`);
+}
+
+/** @param {Figures} figures */
+function speedOf(figures) {
   const { perSecond, p99Ms = 0, memberBytes, memberCores = [], doneMs, unanswered = 0 } = figures;
   if (perSecond !== undefined) return `${whole(perSecond)}/s, p99 ${whole(p99Ms)} ms`;
   if (memberBytes !== undefined) {

@@ -134,11 +134,9 @@ function checkMachine(rows) {
 }
 
 /** @returns {Promise<Order['libraries']>} */
-async function buildLibraries() {
+export async function buildLibraries() {
   if (!hasPeer('application curator') || !hasPeer('kazoo')) {
-    throw new Error(
-      'Cannot measure failures without Curator and kazoo: run .ci/install-peers bench',
-    );
+    throw new Error('Cannot measure without Curator and kazoo: run .ci/install-peers bench');
   }
   const classPath = await compileJava('CuratorSessions', 'curator-5.9');
   const options = [...lightJvm, '-Xmx128m', '-Dorg.slf4j.simpleLogger.defaultLogLevel=off'];

@@ -8,6 +8,7 @@
 // figures as JSON after each, and ends with its input:
 //
 //   gather                 replaces lost sessions, and spreads all evenly over the members
+//   rotate                 the sessions move to the next member, a few at a time, until `rest`
 //   begin                  ends that, and resets the figures
 //   read                   each session reads /crowd/small in a loop
 //   list <member> <count>  so many sessions of the other members list /crowd/parent in a loop
@@ -68,7 +69,7 @@ struct session {
 };
 
 static struct session *sessions;
-static int session_count, member_count, ports[MEMBERS_MAX], poller, is_gathering;
+static int session_count, member_count, ports[MEMBERS_MAX], poller, is_gathering, is_rotating, rotations;
 static double now_ms;
 static struct {
   double last_paid_ms;
@@ -101,7 +102,7 @@ static byte *put_text(byte *to, const char *text) {
   return (byte *)stpcpy((char *)put(to, 4, strlen(text)), text);
 }
 
-static int home_of(const struct session *session) { return (session - sessions) % member_count; }
+static int home_of(const struct session *session) { return (session - sessions + rotations) % member_count; }
 
 static void count_latency(const struct session *session) {
   double bucket = log(1 + 1e3 * (now_ms - session->asked_ms)) / log(bucket_ratio);
@@ -339,8 +340,9 @@ static void scan(void) {
     check_times(session);
     under_way += session->state != LOST && session->state != CONNECTED;
   }
-  for (int i = 0; is_gathering && i < session_count && under_way < GATHERED_AT_ONCE; i++)
-    if (is_astray(&sessions[i])) send_home(&sessions[i]), under_way++;
+  for (int i = 0; (is_gathering || is_rotating) && i < session_count && under_way < GATHERED_AT_ONCE; i++)
+    if (is_astray(&sessions[i]) && (is_gathering || sessions[i].state != LOST))
+      send_home(&sessions[i]), under_way++;
 }
 
 static double percentile_ms(double share) {
@@ -352,16 +354,17 @@ static double percentile_ms(double share) {
 }
 
 static void print_figures(void) {
-  int lost = 0, lost_curator = 0, away = 0, waiting = 0, owing = 0, astray = 0;
+  int lost = 0, lost_curator = 0, lost_kazoo = 0, away = 0, waiting = 0, owing = 0, astray = 0;
   for (struct session *session = sessions; session < sessions + session_count; session++) {
     lost += session->state == LOST;
     lost_curator += session->state == LOST && session->library == CURATOR;
+    lost_kazoo += session->state == LOST && session->library == KAZOO;
     away += session->state != LOST && session->state != CONNECTED;
     waiting += session->sent != NONE;
     owing += session->owed != NONE;
     astray += is_astray(session);
   }
-  printf("{\"lost\":%d,\"lostCurator\":%d,", lost, lost_curator);
+  printf("{\"lost\":%d,\"lostCurator\":%d,\"lostKazoo\":%d,", lost, lost_curator, lost_kazoo);
   printf("\"away\":%d,\"waiting\":%d,\"owing\":%d,\"astray\":%d,\"disconnects\":%ld,"
          "\"replies\":%ld,\"p99Ms\":%.2f,\"slowestMs\":%.2f,\"paidAgoMs\":%.0f,\"cpuMs\":%.0f}\n",
          away, waiting, owing, astray, figures.disconnects, figures.replies,
@@ -381,6 +384,7 @@ static void obey(const char *line) {
   sscanf(line, "%15s %15s %d", word, first, &count);
 #define IS(name) (strcmp(word, name) == 0)
   int member = atoi(first);
+  if (IS("rotate") || IS("rest")) rotations += is_rotating = IS("rotate");
   if (IS("gather") || IS("begin")) is_gathering = IS("gather");
   if (IS("begin")) memset(&figures, 0, sizeof figures), figures.last_paid_ms = now_ms;
   for (int i = 0; i < session_count && !IS("show"); i++) {
