@@ -298,7 +298,22 @@ export class ElectionLinks implements PeerStreamEvents, TimerListener {
     this.#drop(stream);
     // An existing link stays until the new one is open: the sender may not be that server.
     peer.announcedAddresses = message.addresses;
-    if (peer.dialling === null) this.#startDialling(peer);
+    this.#dialBack(peer);
+  }
+
+  /**
+   * Dials a server that has asked for it. The request shows that the network works, while TCP may
+   * wait for seconds before it repeats an earlier dial. So such a dial is replaced, unless it has
+   * answered a request itself: on a slow network, none would ever be complete.
+   */
+  #dialBack(peer: Peer): void {
+    if (peer.dialling !== null) {
+      const ageMs = this.#clock.monotonicMs() - peer.dialledMs;
+      if (peer.isDialledBack || ageMs < redialMs) return;
+      this.#drop(peer.dialling);
+    }
+    this.#startDialling(peer);
+    peer.isDialledBack = true;
   }
 
   /** Leaves the stream of another member to the server, which answers its questions. */
@@ -347,6 +362,8 @@ export class ElectionLinks implements PeerStreamEvents, TimerListener {
     // this server's name.
     const known = [...peer.inOrder(configured), ...peer.announcedAddresses, ...former];
     peer.remainingAddresses = withoutRepeats(known);
+    peer.dialledMs = this.#clock.monotonicMs();
+    peer.isDialledBack = false;
     if (peer.remainingAddresses.length > 0) {
       this.#dialNext(peer);
       return;

@@ -9,6 +9,10 @@ export class Peer {
   readonly sid: number;
   link: Stream | null = null;
   dialling: Stream | null = null;
+  /** The start of the last attempt, in monotonic ms. */
+  dialledMs = 0;
+  /** Whether the server has asked for the last attempt. */
+  isDialledBack = false;
   /** The address where it last answered. */
   lastGoodAddress: NetworkAddress | null = null;
   /** The address of the last opened stream, until the server answers on it. */

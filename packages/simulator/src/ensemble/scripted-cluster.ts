@@ -38,6 +38,8 @@ export interface ScriptedClusterOptions extends Partial<EnsembleSettings> {
   readonly seed?: number;
   /** Time until a member notices that another one has crashed, ms. Default: up to a second. */
   readonly resetMs?: number;
+  /** Whether TCP doubles its pause after each lost packet. Default: false. */
+  readonly backsOff?: boolean;
   /** Only for a script whose steps no event, such as `markDamaged` or `giveUp`, can describe. */
   readonly skipped?: SkippedCheckers;
   /** The allowances that the checkers do not grant; none by default. */
@@ -87,8 +89,8 @@ export class ScriptedCluster {
 
   constructor(options: ScriptedClusterOptions = {}) {
     const settings = { ...quietSettings, systemBytesMax: 1e6, ...options };
-    const { seed = 1, resetMs, skipped = {}, clients } = settings;
-    const network = resetMs === undefined ? {} : { resetMs };
+    const { seed = 1, resetMs, backsOff = false, skipped = {}, clients } = settings;
+    const network = resetMs === undefined ? { backsOff } : { backsOff, resetMs };
     this.world = new EnsembleWorld(settings, new SeededRandom(seed), network, {
       hasModel: clients > 0,
       skipped,

@@ -162,3 +162,16 @@ const smallLimits: Partial<EnsembleLimits> = {
   outstandingBytesMax: 2000,
   uncommittedBytesMax: 1_000_000,
 };
+
+test('a replaced leader that asks for an election link does not wait for an earlier dial', () => {
+  const cluster = new ScriptedCluster({ backsOff: true, tickTimeMs: 2000 }).start();
+  const former = cluster.member(1);
+  cluster.leader.replica?.member?.stepDown(former.id);
+  cluster.advance(cluster.tickTimeMs);
+  assert.equal(cluster.leader, former);
+  cluster.isolate(former);
+  // The others dial it meanwhile, and TCP repeats that less and less often.
+  cluster.until(() => former.role !== 'leading');
+  cluster.fabric.heal();
+  cluster.until(() => former.role === 'following', 500);
+});
