@@ -14,13 +14,6 @@ export const allowanceTable: Readonly<Record<AllowanceId, Allowance>> = {
     isKnownFault: true,
     pinned: 'pinned/harm',
   },
-  'late-join-after-handover': {
-    reason:
-      'The successor of a handover can be the member with a bad link. The former leader joins ' +
-      'it late, and closes its connections.',
-    isKnownFault: true,
-    pinned: 'pinned/harm',
-  },
   'late-vote-with-other-lines': {
     reason:
       'While `server.N` lines differ, a follower may wait on a forgotten stream until ' +
@@ -270,7 +263,6 @@ export const allowanceIds: readonly AllowanceId[] = Object.keys(allowanceTable) 
 
 export type AllowanceId =
   | 'leader-without-timers'
-  | 'late-join-after-handover'
   | 'late-vote-with-other-lines'
   | 'damaged-disk-in-quorum'
   | 'damaged-record-hides-history'

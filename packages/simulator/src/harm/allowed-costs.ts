@@ -18,6 +18,8 @@ export interface AllowedCost {
   readonly newLeaders: readonly [number, number];
   /** The longest time without a write at a healthy follower, besides `roundTripsMs`. */
   readonly withoutWritesMs: number;
+  /** If so and the faulty member succeeds the leader, that one's connections count as `own`. */
+  readonly isLinkToLeaderBad?: true;
   /** The higher costs that pass by an allowance. */
   readonly exceptions?: readonly CostException[];
 }
@@ -136,12 +138,11 @@ export function handover(): AllowedCost {
   return { ...changedLeader(), withoutWritesMs: 1500 };
 }
 
-/** The successor can be the member with the bad link, so that the former leader joins it late. */
 export function handoverBesideBadLink(): AllowedCost {
   return {
     ...handover(),
     keepSession: { own: longSessionMs, others: all },
-    exceptions: [['late-join-after-handover', { stayConnected: { own: none, others: none } }]],
+    isLinkToLeaderBad: true,
   };
 }
 

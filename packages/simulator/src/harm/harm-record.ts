@@ -7,6 +7,7 @@ import type { AllowedCost, CostException, CoveredSessions } from './allowed-cost
 /** A session or a connection that a client has lost. */
 interface Loss {
   readonly whose: keyof CoveredSessions;
+  readonly isOfLeader: boolean;
   readonly timeoutMs: number;
   readonly text: string;
 }
@@ -20,6 +21,7 @@ export class HarmRecord {
   readonly #beganMs: number;
   /** The processes that run at the start, and when each has last loaded a tree. */
   readonly #trees: { member: EnsembleMember; lives: number; loadedMs: number | null }[];
+  #hasFaultyLed = false;
   #leaderStayedMs = Infinity;
   #withoutWritesMs = 0;
 
@@ -33,12 +35,14 @@ export class HarmRecord {
     world.onMoment = (member, moment) => {
       const isNewLeader = moment === 'role begun' && member.role === 'leading';
       if (isNewLeader) this.newLeaders++;
+      if (isNewLeader && member === faulty) this.#hasFaultyLed = true;
       if (isNewLeader || (moment === 'role ended' && member === leader))
         this.#leaderStayedMs = Math.min(this.#leaderStayedMs, this.elapsedMs);
     };
     for (const holder of holders) {
       const lossOf = (text: string): Loss => ({
         whose: holder.firstMember === faulty ? 'own' : 'others',
+        isOfLeader: holder.firstMember === leader,
         timeoutMs: holder.timing.timeoutMs,
         text: `${text} after ${this.elapsedMs} ms`,
       });
@@ -78,6 +82,10 @@ export class HarmRecord {
     const loader = this.#trees.find(({ member, lives, loadedMs }) => {
       return member.isUp && member.lives === lives && loadedMsOf(member) !== loadedMs;
     })?.member;
+    const isLeaderCutOff = allowed.isLinkToLeaderBad === true && this.#hasFaultyLed;
+    const lostConnections = this.lostConnections.map(
+      (loss): Loss => (isLeaderCutOff && loss.isOfLeader ? { ...loss, whose: 'own' } : loss),
+    );
     const findings = {
       'no session is lost needlessly': describeCovered(this.lostSessions, allowed.keepSession),
       'a working leader stays': stayedMs < allowed.leaderStaysMs && `it ends after ${stayedMs} ms`,
@@ -88,7 +96,7 @@ export class HarmRecord {
       'a member keeps its tree':
         loader !== undefined && `${loader.id} has loaded a snapshot or its files`,
       'no client is disconnected needlessly': describeCovered(
-        this.lostConnections,
+        lostConnections,
         allowed.stayConnected,
       ),
     };

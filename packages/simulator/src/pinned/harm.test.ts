@@ -3,6 +3,7 @@
  * of TCP, so the checker gets only a record of their costs.
  */
 import assert from 'node:assert/strict';
+import { test } from 'node:test';
 import type { AllowanceId } from '../allowances/allowance-table.ts';
 import { ScriptedCluster } from '../ensemble/scripted-cluster.ts';
 import * as costs from '../harm/allowed-costs.ts';
@@ -23,11 +24,20 @@ pinFirstSeed('leader-without-timers', 'a leader whose timers are late', (seed) =
   return new HarmSimulation(seed, { 'late timers': { ...fault, drawDurationMs: () => 9000 } });
 });
 
-pin('late-join-after-handover', 'a record of a lost connection elsewhere', (withheld) => {
-  const [record] = emptyRecord(withheld);
-  record.newLeaders = 1;
-  record.lostConnections.push({ whose: 'others', timeoutMs: 30_000, text: 'it is closed' });
-  record.check('handover beside a bad link', costs.handoverBesideBadLink(), 0);
+test('a bad link excuses the former leader only if the member at its other end succeeds it', () => {
+  for (const isFaulty of [true, false]) {
+    for (const isOfLeader of [true, false]) {
+      const cluster = new ScriptedCluster().start();
+      const [faulty, healthy] = cluster.followers;
+      const record = new HarmRecord(cluster.world, faulty, []);
+      cluster.leader.replica?.member?.stepDown((isFaulty ? faulty : healthy).id);
+      cluster.advance(500);
+      record.lostConnections.push({ whose: 'others', isOfLeader, timeoutMs: 30_000, text: '' });
+      const check = () => record.check('handover', costs.handoverBesideBadLink(), 0);
+      if (isFaulty && isOfLeader) check();
+      else assert.throws(check, /no client is disconnected needlessly/);
+    }
+  }
 });
 
 pin('leader-heard-on-one-stream', 'a record of 3.2 s without writes', (withheld) => {
