@@ -565,3 +565,62 @@ test('answers that have waited through a pause do not revive the lease of a lead
   cluster.advance(2900);
   assert.equal(client.isClosed, true);
 });
+
+/** Sends the handshake of a holder's session, and does not wait for the answer. */
+function returnTo(holder: Holder, member: EnsembleMember, timeOut: number) {
+  const client = new ScriptedClient(holder.cluster.server(member));
+  client.sendHandshake({ timeOut, session: holder.client.session });
+  return client;
+}
+
+for (const [place, { options, at, cut }] of Object.entries(places)) {
+  test(`a client that returns to ${place} without a lease is refused in time to move`, () => {
+    const cluster = started({ ...options, tickTimeMs: 2000 });
+    const holder = new Holder(cluster, cluster.member(at), 9000);
+    holder.run(1000);
+    cluster.isolate(cut(cluster));
+    holder.run(9000, () => holder.client.isClosed);
+    for (let attempt = 0; attempt < 2; attempt++) {
+      const client = returnTo(holder, cluster.member(at), 9000);
+      cluster.until(() => client.isClosed, 1000);
+      assert.equal(client.session, null);
+    }
+    holder.moveTo(cluster.leader);
+    holder.run(20_000);
+    assert.equal(holder.isExpired, false);
+  });
+}
+
+test('a leader without a lease refuses a returning client too', () => {
+  const cluster = started({ tickTimeMs: 2000 });
+  const { leader } = cluster;
+  const holder = new Holder(cluster, leader, 4000);
+  cluster.isolate(leader);
+  holder.run(4000, () => holder.client.isClosed);
+  const client = returnTo(holder, leader, 4000);
+  cluster.until(() => client.isClosed, 1000);
+  assert.ok(leader.isServing);
+});
+
+test('a handshake waits for a member that is cut off, while its lease covers that timeout', () => {
+  const cluster = started({ tickTimeMs: 2000 });
+  const holder = new Holder(cluster, cluster.member(2), 30_000);
+  cluster.isolate(cluster.member(1));
+  const client = returnTo(holder, cluster.member(1), 30_000);
+  cluster.advance(6000);
+  cluster.fabric.heal();
+  cluster.until(() => client.session !== null, 3000);
+  assert.equal(client.isClosed, false);
+});
+
+test('the handshake of a returning client waits behind a burst, while the lease is renewed', () => {
+  const cluster = started({ tickTimeMs: 2000 });
+  const holder = new Holder(cluster, cluster.member(2), 4000);
+  const [slow, writer] = [cluster.member(1), cluster.open(cluster.leader, { timeOut: 40_000 })];
+  cluster.fabric.throttle([cluster.leader.host], [slow.host], 100);
+  writer.send(...setData('/data', new Uint8Array(800_000)));
+  cluster.advance(20);
+  const client = returnTo(holder, slow, 4000);
+  assert.ok(cluster.until(() => client.session !== null || client.isClosed) > 7000);
+  assert.equal(client.call(...exists('/lock')).err, ErrorCode.ok);
+});

@@ -21,6 +21,11 @@
  *
  * A leader has answered the handshake of each connection, so its lease starts no earlier than the
  * connection. A learner has no lease if its master runs ZooKeeper.
+ *
+ * A client that returns after the end of the lease has little of its timeout left. So its handshake
+ * waits only for a round, and the client then tries another member. The leader is still asked,
+ * because that keeps the session if the whole network was down. Under a lease that is renewed, a
+ * handshake has no such deadline, however busy the members are.
  */
 import { assert } from '@meerkat/protocol';
 import type { TimerListener } from '../../base/ports.ts';
@@ -37,6 +42,8 @@ export class SessionLease implements TimerListener {
   pingedMs = 0;
   /** Number of connections that were closed since the last notice. */
   #closedCount = 0;
+  /** When each handshake was first seen to wait for the leader after the end of the lease. */
+  readonly #unleasedSinceMs = new WeakMap<ClientConnection, number>();
   #timer = 0;
 
   constructor(context: MemberServices) {
@@ -100,9 +107,11 @@ export class SessionLease implements TimerListener {
     const nowMs = clock.monotonicMs();
     const [ageMs, shortestMs] = [nowMs - this.#startMs, this.#shortestMs];
     if (ageMs < shortestMs) return shortestMs - ageMs;
-    let nextMs = shortestMs;
+    // A handshake can arrive at any time.
+    let nextMs = timeouts.roundMs / 2;
     for (const connection of Array.from(intake.connections.all())) {
       const leftMs = this.#closeIfOverdue(connection, nowMs);
+      if (leftMs > 0 && isReturning(connection)) this.#refuseIfUnleased(connection, nowMs);
       if (leftMs > 0) nextMs = Math.min(nextMs, leftMs);
     }
     const closed = this.#closedCount;
@@ -115,14 +124,30 @@ export class SessionLease implements TimerListener {
   /** Returns for how much longer the lease covers a connection, ms. */
   #closeIfOverdue(connection: ClientConnection, nowMs: number): number {
     if (!dependsOnLeader(connection)) return Number.POSITIVE_INFINITY;
-    const servedMs = Math.max(leasedShare * timeoutOf(connection), this.#shortestMs);
-    const leftMs = Math.max(connection.openedMs, this.#startMs) + servedMs - nowMs;
+    const startMs = Math.max(connection.openedMs, this.#startMs);
+    const leftMs = startMs + this.#servedMs(connection) - nowMs;
     if (leftMs > 0) return leftMs;
+    this.#close(connection);
+    return 0;
+  }
+
+  #refuseIfUnleased(connection: ClientConnection, nowMs: number): void {
+    if (nowMs < this.#startMs + this.#servedMs(connection)) return;
+    const sinceMs = this.#unleasedSinceMs.get(connection) ?? nowMs;
+    this.#unleasedSinceMs.set(connection, sinceMs);
+    if (nowMs - sinceMs >= this.#context.timeouts.roundMs) this.#close(connection);
+  }
+
+  #close(connection: ClientConnection): void {
     const { intake } = this.#context;
     this.#closedCount++;
     intake.replies.forget(connection);
     intake.close(connection, 'the leader has not confirmed the session in time');
-    return 0;
+  }
+
+  /** Returns for how long after its start a lease covers a connection, ms. */
+  #servedMs(connection: ClientConnection): number {
+    return Math.max(leasedShare * timeoutOf(connection), this.#shortestMs);
   }
 
   get #shortestMs(): number {
@@ -137,6 +162,11 @@ export class SessionLease implements TimerListener {
 /** Whether a connection has a session that only the leader can end, or asks for one. */
 export function dependsOnLeader({ phase, session }: ClientConnection): boolean {
   return phase !== ConnectionPhase.handshake && session?.isLocal !== true;
+}
+
+/** Whether a connection waits for the leader's answer to the handshake of an existing session. */
+function isReturning({ phase, connectRequest }: ClientConnection): boolean {
+  return phase === ConnectionPhase.establishing && connectRequest !== null;
 }
 
 /** After a reconnect with a longer timeout, a new leader still counts the first one. */
