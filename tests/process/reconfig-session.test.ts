@@ -37,3 +37,20 @@ test('the shell closes its session after it has removed the only member that it 
   assert.notEqual(leader.id, id);
   assert.equal(await leader.monitored('zk_global_sessions'), 0);
 });
+
+test('a member starts with its own removal, and stays removed', async (t) => {
+  const ensemble = await Ensemble.of(t, {
+    voters: ['meerkat', 'meerkat', 'meerkat'],
+    hasClientAddresses: true,
+    config: { reconfigEnabled: 'true', skipACL: 'yes' },
+  });
+  await ensemble.start();
+  const removed = await ensemble.leader();
+  const server = ['-server', removed.connectString];
+  await runMeerkatOk(['shell', ...server, 'reconfig', '-remove', `${removed.id}`]);
+  await ensemble.kill();
+  await ensemble.start();
+  assert.equal(await removed.mode(), 'follower');
+  const { stdout } = await runMeerkatOk(['shell', ...server, 'config']);
+  assert.equal(stdout.match(/^server\./gm)?.length, 2);
+});

@@ -1,5 +1,10 @@
 import { resolve } from 'node:path';
-import { type DiskDone, parseQuorumConfig, type QuorumMember } from '@meerkat/engine';
+import {
+  type DiskDone,
+  initialLineOf,
+  parseQuorumConfig,
+  type QuorumMember,
+} from '@meerkat/engine';
 import { errorText } from '@meerkat/protocol';
 import { hostToListenOn } from './configuration/client-addresses.ts';
 import {
@@ -20,11 +25,11 @@ export class Reconfiguration {
   #dynamicPorts: readonly PortKind[];
 
   constructor(config: ServerConfig, listener: ClientListener, log: Log) {
-    const { ensemble, serverId } = config.replica;
+    const { ensemble } = config.replica;
     this.#config = config;
     this.#listener = listener;
     this.#log = log;
-    this.#dynamicPorts = portsOf(ensemble?.members.members.get(serverId) ?? null);
+    this.#dynamicPorts = portsOf(ensemble && initialLineOf(ensemble));
   }
 
   /**

@@ -3,6 +3,7 @@
  * from zoo.cfg.
  */
 
+import type { QuorumMember } from '../quorum/member.ts';
 import type { QuorumConfig } from '../quorum/quorum-config.ts';
 import type { Oracle } from '../quorum/quorum-verifier.ts';
 import {
@@ -47,6 +48,11 @@ export interface EnsembleConfig {
    * A proposed configuration that may not be committed, from the file `.dynamic.next`; else null.
    */
   readonly proposedMembers: QuorumConfig | null;
+  /**
+   * The last line of this member if it has stored its own removal; else null. It then has no vote,
+   * but its votes tell the voters that have missed the removal, and still wait for it.
+   */
+  readonly removedSelf: QuorumMember | null;
   /** The tie-breaker of two voters, `oraclePath`; else null. */
   readonly oracle: Oracle | null;
   /** Time for learners to connect and get the history, ticks. `initLimit`. */
@@ -151,6 +157,7 @@ export interface EnsembleConfig {
 /** ZooKeeper's defaults with initLimit 10, syncLimit 5 and tickTime 2000. */
 export const defaultEnsembleConfig: Omit<EnsembleConfig, 'myId' | 'members'> = {
   proposedMembers: null,
+  removedSelf: null,
   oracle: null,
   initLimitTicks: 10,
   syncLimitTicks: 5,
@@ -193,3 +200,10 @@ export const defaultEnsembleConfig: Omit<EnsembleConfig, 'myId' | 'members'> = {
   dynamicFile: null,
   limits: defaultEnsembleLimits,
 };
+
+/** Returns the `server.N` line with which a member has started; null if it is only proposed. */
+export function initialLineOf(
+  ensemble: Pick<EnsembleConfig, 'myId' | 'members' | 'removedSelf'>,
+): QuorumMember | null {
+  return ensemble.members.members.get(ensemble.myId) ?? ensemble.removedSelf;
+}

@@ -6,7 +6,7 @@ import { proposalFor } from './missed-proposal.ts';
 import type { MemberContext } from './state/member-context.ts';
 
 export function electorConfigOf({ ensemble, view }: MemberContext): ElectorOptions {
-  const own = view.member(ensemble.myId)?.addresses ?? [];
+  const own = (view.member(ensemble.myId) ?? ensemble.removedSelf)?.addresses ?? [];
   const ownAddresses = own.map(({ host, electionPort }) => ({ host, port: electionPort }));
   const listenAddresses = own.map(({ host, electionPort }) => ({
     host: ensemble.listenOnAllIps ? '0.0.0.0' : host,

@@ -4,6 +4,7 @@
  * in it.
  */
 import { assert } from '@meerkat/protocol';
+import { initialLineOf } from '../base/ensemble-config.ts';
 import type { LeaderWait } from '../base/leader-wait.ts';
 import type { Elector } from '../election/index.ts';
 import type { MemberContext } from './state/member-context.ts';
@@ -52,9 +53,9 @@ export class ElectionWait {
   /** Returns null unless the member waits. */
   describe(elector: Elector): LeaderWait | null {
     const { clock, ensemble, epochs, view } = this.#context;
-    const self = view.member(ensemble.myId) ?? ensemble.members.members.get(ensemble.myId);
+    const self = view.member(ensemble.myId) ?? initialLineOf(ensemble);
     const wait = this.#wait;
-    if (!wait || self === undefined) return null;
+    if (!wait || self === null) return null;
     const nowMs = clock.monotonicMs();
     const others = view.voters.filter((sid) => sid !== self.id).sort((a, b) => a - b);
     const voters = others.map((sid) => {

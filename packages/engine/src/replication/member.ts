@@ -441,7 +441,7 @@ export class Member extends MemberStatus implements RoleEvents, TimerListener {
   #onVote({ election }: Elector, sid: number, vote: Notification): void {
     const other = election.otherConfigIn(sid, vote);
     const isNewer = other !== null && other.version > this.view.current.config.version;
-    if (isNewer) this.#adopt(other, vote);
+    if (isNewer) this.#adopt(other, sid, vote);
     this.context.passwordMembers.hearVote(sid, vote);
     if (!election.isStopped && election.view.isVoter(sid)) {
       this.#hear(sid, () => this.#record(sid, vote, isNewer ? null : other));
@@ -503,9 +503,13 @@ export class Member extends MemberStatus implements RoleEvents, TimerListener {
    * It adopts no configuration that is older than its tree's, because it and stale voters could
    * then be a quorum that has long been replaced. If its tree's is its own committed removal, it
    * puts that in force instead, and its votes tell the voters that have missed the commit.
+   *
+   * A removed member may be started long after the others were restored or set up anew. So only
+   * members of its own history take its configuration.
    */
-  #adopt(heard: QuorumConfig, vote: Notification): void {
+  #adopt(heard: QuorumConfig, sid: number, vote: Notification): void {
     const { membership, isJoining, state, trust } = this.context;
+    if (!heard.members.has(sid) && trust.hasOtherHistory(vote)) return;
     const { configVersion } = state.tree;
     const isOlder = isJoining && heard.version < configVersion;
     if (isOlder && !trust.hasOwnHistory(vote)) return;

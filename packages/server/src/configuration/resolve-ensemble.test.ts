@@ -192,6 +192,26 @@ test('members are read from a dynamic file, with the version in its name', (t) =
   assert.match(refused(`${three}tickTime=5`), /Cannot read tickTime: only server\.N/);
 });
 
+test('a member that has stored its removal starts with its last line, and no other does', (t) => {
+  const text = `${basics}dynamicConfigFile=$DIR/zoo.cfg.dynamic.200000010\nreconfigEnabled=true\n`;
+  const others = three.replace(/^server\.2=.*$/m, 'server.4=d:2888:3888;2181');
+  const at = (host: string): string => `${others}server.2=${host}:2888:3888;2181`;
+  const removal = { ...myid, 'zoo.cfg.dynamic.200000010': others };
+  const files = {
+    ...removal,
+    'zoo.cfg.dynamic.ff': at('oldest'),
+    'zoo.cfg.dynamic.1000000a2': at('last'),
+    'zoo.cfg.dynamic.200000000': others,
+    'zoo.cfg.dynamic.200000001': 'server.2=damaged',
+    'zoo.cfg.dynamic.300000000': at('unselected'),
+  };
+  const { members, removedSelf } = readEnsemble(t, text, files);
+  assert.deepEqual([members.members.has(2), removedSelf?.addresses[0]?.host], [false, 'last']);
+  const unknown = /Cannot find this server among the members/;
+  assert.match(errorOf(t, text, removal), unknown);
+  assert.match(errorOf(t, text.replace('reconfigEnabled=true', ''), files), unknown);
+});
+
 test('a member that is being added starts with the proposed configuration', (t) => {
   const text = `${basics}dynamicConfigFile=$DIR/zoo.cfg.dynamic.1000000a2\nreconfigEnabled=true\n`;
   const others = three.replace(/^server\.2=.*$/m, 'server.4=d:2888:3888;2181');

@@ -1,9 +1,10 @@
-import { existsSync } from 'node:fs';
+import { existsSync, readdirSync } from 'node:fs';
+import { basename, dirname, extname } from 'node:path';
 import type { EnsembleConfig, Oracle, QuorumConfig, QuorumMember } from '@meerkat/engine';
 import { FileContentError, fileLimits, readText } from '@meerkat/protocol/node';
 import { applyOwnClientAddress, applyStandaloneClientAddress } from './client-addresses.ts';
 import { type Membership, toQuorumConfig } from './membership.ts';
-import { readMyId } from './my-id.ts';
+import { findMyId, readMyId } from './my-id.ts';
 import { readPropertiesFile } from './properties-file.ts';
 import { ConfigurationError } from './settings/configuration-error.ts';
 import type { ConfigurationDraft } from './settings/draft.ts';
@@ -37,6 +38,11 @@ export function resolveEnsemble(
   const proposed = reconfigEnabled ? proposedMembers(draft, file) : null;
   // A member that is being added is only in the proposed configuration, whose quorum may need it.
   const known = new Map([...(proposed?.members ?? []), ...members]);
+  const hasVersions = reconfigEnabled && draft.dynamicConfigFile !== null;
+  const id = hasVersions ? findMyId(dataDir) : null;
+  const removedSelf =
+    id === null || known.has(id) ? null : lastLineOf(id, file, membership.config.version);
+  if (removedSelf !== null) known.set(removedSelf.id, removedSelf);
   const myId = readMyId(dataDir, known, replica.extendedTypesEnabled);
   const own = known.get(myId) as QuorumMember;
   applyOwnClientAddress(draft, own, membership.place);
@@ -45,6 +51,7 @@ export function resolveEnsemble(
     myId,
     members: membership.config,
     proposedMembers: proposed,
+    removedSelf,
     oracle: draft.oraclePath === null ? null : new OracleFile(draft.oraclePath),
     standaloneEnabled: draft.standaloneEnabled,
     dynamicFile: reconfigEnabled ? file + dynamicSuffix : null,
@@ -99,7 +106,28 @@ function requireTicks(value: number | null, key: string, usual: number, file: st
 /** The configuration that was proposed last and may be active on other members. */
 function proposedMembers(draft: ConfigurationDraft, file: string): QuorumConfig | null {
   const path = file + proposedSuffix;
-  if (draft.dynamicConfigFile === null || !existsSync(path)) return null;
+  return draft.dynamicConfigFile === null || !existsSync(path) ? null : readMembers(path);
+}
+
+/** Returns a member's line in the newest stored configuration before `version` that has one. */
+function lastLineOf(id: number, file: string, version: number): QuorumMember | null {
+  const prefix = `${file}${dynamicSuffix}.`;
+  const versions = readdirSync(dirname(file))
+    .filter((name) => name.startsWith(basename(prefix)) && /\.dynamic\.[\da-f]+$/.test(name))
+    .map((name) => Number.parseInt(extname(name).slice(1), 16));
+  for (const earlier of versions.filter((each) => each < version).sort((a, b) => b - a)) {
+    try {
+      const line = readMembers(prefix + earlier.toString(16)).members.get(id);
+      if (line !== undefined) return line;
+    } catch (error) {
+      // An outdated file is no reason to refuse the start.
+      if (!(error instanceof ConfigurationError)) throw error;
+    }
+  }
+  return null;
+}
+
+function readMembers(path: string): QuorumConfig {
   const values = new Map<string, string>();
   for (const { key, value } of readPropertiesFile(path).properties)
     values.set(javaTrim(key), javaTrim(value));

@@ -2,6 +2,7 @@ import {
   type Clock,
   type EnsembleConfig,
   formatQuorumConfig,
+  initialLineOf,
   type LearnerType,
   type MemberCounters,
   type MemberRole,
@@ -133,7 +134,7 @@ export class MemberView implements EnsembleMemberView {
 
   configuration(): string {
     const { myId, initLimitTicks, syncLimitTicks } = this.#ensemble;
-    const own = this.#config.members.get(myId) ?? this.#ensemble.members.members.get(myId);
+    const own = this.#config.members.get(myId) ?? initialLineOf(this.#ensemble);
     const addresses = own?.addresses ?? [];
     return [
       `serverId=${myId}`,

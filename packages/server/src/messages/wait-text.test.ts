@@ -38,14 +38,14 @@ function voteOf(state: PeerState, ...ids: number[]): Partial<VoterContact> {
 
 /** The status of a member that serves, and has started with a fourth line. */
 function statusAt(myId: number, wasListed = false) {
-  const ensemble = { myId, members: parseQuorumConfig(linesOf(1, 2, 3, 4)) };
+  const ensemble = { myId, members: parseQuorumConfig(linesOf(1, 2, 3, 4)), removedSelf: null };
   const context = { ensemble, membership: { wasListed } };
   return statusOf({ view: waitOf({}).view, leaderWait: null, context });
 }
 
 test('a member without a Kerberos ticket does not blame the others', () => {
   const leaderWait = waitOf({ failure: 'closed by the peer' }, { hasJoined: false });
-  const ensemble = { myId: 3, members: parseQuorumConfig(linesOf(1, 2, 3)) };
+  const ensemble = { myId: 3, members: parseQuorumConfig(linesOf(1, 2, 3)), removedSelf: null };
   const context = { ensemble, membership: { wasListed: false } };
   const wait = statusOf({ view: leaderWait.view, leaderWait, context }, 'no KDC');
   assert.match(wait?.text ?? '', /^Server 3 gets no Kerberos ticket: no KDC\. Check that it/);

@@ -5,6 +5,7 @@ import {
   type EnsembleConfig,
   formatMember,
   foundingText,
+  initialLineOf,
   type LeaderWait,
   PeerState,
   parseQuorumConfig,
@@ -106,9 +107,9 @@ export function seemsUnlisted(wait: LeaderWait): boolean {
  */
 export function unlistedText(member: ListedMember | null): string | null {
   if (member === null) return null;
-  const { myId, members } = member.context.ensemble;
-  const self = members.members.get(myId);
-  if (self === undefined || member.view.member(myId) !== null) return null;
+  const { myId } = member.context.ensemble;
+  const self = initialLineOf(member.context.ensemble);
+  if (self === null || member.view.member(myId) !== null) return null;
   if (member.context.membership.wasListed) return removedText(self);
   return `Server ${myId} is not in the configuration: it has no vote, and cannot see the state of the others. ${additionText(self)} If it was removed, stop it.`;
 }
@@ -117,7 +118,7 @@ export function unlistedText(member: ListedMember | null): string | null {
 interface ListedMember {
   readonly view: QuorumView;
   readonly context: {
-    readonly ensemble: Pick<EnsembleConfig, 'myId' | 'members'>;
+    readonly ensemble: Pick<EnsembleConfig, 'myId' | 'members' | 'removedSelf'>;
     readonly membership: Pick<LeaderWait, 'wasListed'>;
   };
 }

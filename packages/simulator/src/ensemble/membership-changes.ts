@@ -115,7 +115,7 @@ export class MembershipChanges {
     );
   }
 
-  /** Prepares a member for starting. Returns false if its configuration does not include it. */
+  /** Prepares a member for starting. Returns false if it knows no address of its own. */
   makeReady(member: EnsembleMember): boolean {
     const { configurations } = this.#world;
     const stored = member.files.read(member.disk);
@@ -123,6 +123,8 @@ export class MembershipChanges {
     const { id } = member;
     if (members?.members.has(id) !== false || stored?.proposed?.members.has(id)) return true;
     const line = configurations.lineOf(id);
+    const isRemoved = member.files.readRemoved(member.disk, id) !== null;
+    if (isRemoved && (line === undefined || this.#random.percent(50))) return true;
     if (line === undefined) return false;
     this.#writeFiles(member, line);
     return true;

@@ -1,4 +1,9 @@
-import { type DiskDone, parseQuorumConfig, type QuorumConfig } from '@meerkat/engine';
+import {
+  type DiskDone,
+  parseQuorumConfig,
+  type QuorumConfig,
+  type QuorumMember,
+} from '@meerkat/engine';
 import { utf8 } from '@meerkat/protocol';
 import { type SimulatedDisk, textOf } from '@meerkat/world';
 
@@ -51,6 +56,23 @@ export class ConfigurationFiles {
   readProposed(disk: SimulatedDisk): QuorumConfig | null {
     const text = readText(disk, `${this.dynamicFile}.next`);
     return text === null ? null : this.#parse(text);
+  }
+
+  /** Returns the last line of a member that has stored its own removal; else null. */
+  readRemoved(disk: SimulatedDisk, id: number): QuorumMember | null {
+    const stored = this.read(disk);
+    if (stored === null || stored.members.members.has(id) || stored.proposed?.members.has(id))
+      return null;
+    const versions = disk
+      .list(this.folder)
+      .map((name) => Number(`0x${name.slice('zoo.cfg.dynamic.'.length)}`))
+      .filter((version) => version < stored.members.version);
+    for (const version of versions.sort((a, b) => b - a)) {
+      const text = readText(disk, `${this.dynamicFile}.${version.toString(16)}`);
+      const line = this.#parse(text ?? '').members.get(id);
+      if (line !== undefined) return line;
+    }
+    return null;
   }
 
   /** Makes the next start find a configuration that is written; with `done`, in the background. */

@@ -34,7 +34,7 @@ const undrawn: Record<string, string> = {
     'ensemble.election.listenAttemptsMax',
   'The operator of a seed sets it': 'ensemble.leaderPriority',
   'Virtual time does not pass within a slice': 'limits.sliceMs',
-  'A member reads it from its disk at each start': 'ensemble.proposedMembers',
+  'A member reads it from its disk at each start': 'ensemble.proposedMembers ensemble.removedSelf',
 };
 
 /** No key sets the limits between members. */

@@ -508,7 +508,9 @@ export class EnsembleMember {
     if (ensemble === null || stored === null) return;
     const { members, proposed } = stored;
     this.members = members;
-    this.config = { ...this.config, ensemble: { ...ensemble, members, proposedMembers: proposed } };
+    const removedSelf = this.files.readRemoved(this.disk, this.id);
+    const files = { members, proposedMembers: proposed, removedSelf };
+    this.config = { ...this.config, ensemble: { ...ensemble, ...files } };
   }
 
   #membersChanged(text: string, version: number): void {

@@ -1,4 +1,4 @@
-// Members that keep their data, and get new `server.N` lines without a version.
+// Members that keep their data, and start with their removal, or with new `server.N` lines.
 import assert from 'node:assert/strict';
 import test from 'node:test';
 import { ScriptedCluster } from '../ensemble/scripted-cluster.ts';
@@ -9,6 +9,7 @@ import { create } from '../model/plain-requests.ts';
 import {
   adminOf,
   change,
+  joining,
   leaving,
   propose,
   reconfig,
@@ -39,11 +40,11 @@ function makeHeavy(ensemble: ScriptedCluster, { id }: EnsembleMember): void {
 }
 
 /**
- * Lets the power fail when only the leader has put its removal in force, and gives it new lines.
+ * Lets the power fail when only the leader has put its removal in force.
  *
  * @param isAhead whether the leader also has a later write that no follower gets
  */
-function interruptRemoval(ensemble: ScriptedCluster, isAhead = false) {
+function loseRemovalToPower(ensemble: ScriptedCluster, isAhead = false) {
   const { leader, followers, belonging, fabric } = ensemble;
   const [admin, writer] = [adminOf(ensemble, leader), ensemble.client(1, leader)];
   const newMembers = votersText(followers.map(({ id }) => id)).replaceAll('\n', ',');
@@ -59,8 +60,15 @@ function interruptRemoval(ensemble: ScriptedCluster, isAhead = false) {
   assert.ok(followers.every(hasProposal));
   ensemble.crash(belonging);
   fabric.heal();
-  giveLines(leader, belonging);
   return { leader, followers };
+}
+
+/** Like `loseRemovalToPower`, and gives the leader new lines. */
+function interruptRemoval(ensemble: ScriptedCluster, isAhead = false) {
+  const { belonging } = ensemble;
+  const removal = loseRemovalToPower(ensemble, isAhead);
+  giveLines(removal.leader, belonging);
+  return removal;
 }
 
 /** Starts the members, and checks that the followers serve without their former leader. */
@@ -76,6 +84,42 @@ function assertRemoved(ensemble: ScriptedCluster, removal: ReturnType<typeof int
   ensemble.crash([leader], 'kill');
   ensemble.finish();
 }
+
+for (const heavy of [1, 2, 3]) {
+  test(`member ${heavy} starts with its own removal, and tells the voters that still need it`, () => {
+    for (const isAhead of [false, true]) {
+      const ensemble = new ScriptedCluster(withSpare).start();
+      ensemble.leader.replica?.member?.stepDown(heavy);
+      ensemble.advance(ensemble.tickTimeMs);
+      assert.equal(ensemble.leader.id, heavy);
+      makeHeavy(ensemble, ensemble.leader);
+      const removal = loseRemovalToPower(ensemble, isAhead);
+      for (const member of removal.followers) ensemble.world.start(member);
+      ensemble.advance(30_000);
+      assert.equal(ensemble.world.leader, undefined);
+      assertRemoved(ensemble, removal);
+      assert.equal(removal.leader.config.ensemble?.removedSelf?.id, heavy);
+    }
+  });
+}
+
+test('a member that starts with its own removal has no vote, and can be added again', () => {
+  const ensemble = new ScriptedCluster(withSpare).start();
+  const [removed, follower] = ensemble.followers;
+  const { leader } = ensemble;
+  change(ensemble, leaving(removed));
+  ensemble.advance(ensemble.tickTimeMs);
+  ensemble.crash([removed, leader], 'kill');
+  ensemble.world.start(removed);
+  ensemble.advance(30_000);
+  assert.equal(ensemble.world.leader, undefined);
+  assert.equal(removed.replica?.member?.leaderWait?.wasListed, true);
+  ensemble.start(leader, follower);
+  change(ensemble, joining(removed, 'participant'));
+  ensemble.untilServing();
+  assert.equal(ensemble.belonging.length, 3);
+  ensemble.finish();
+});
 
 test('a removed leader with new lines completes its removal, if each quorum has needed it', () => {
   for (let seed = 1; seed <= 8; seed++) {
@@ -146,7 +190,8 @@ test('a removed member with new lines takes an emptied file for no configuration
   assertRemoved(ensemble, removal);
 });
 
-test('a removed member with new lines does not tell another history of its removal', () => {
+/** Removes the leader, and gives its followers another history. All three are then down. */
+function removeAndReplaceHistory() {
   const ensemble = new ScriptedCluster({
     config: { ...autocreate, reconfigEnabled: true, skipAcl: true },
     ensemble: (id) => ({ dynamicFile: `/data-${id}/conf/zoo.cfg.dynamic` }),
@@ -158,11 +203,24 @@ test('a removed member with new lines does not tell another history of its remov
   ensemble.advance(ensemble.tickTimeMs);
   for (const member of members) member.crash('kill');
   for (const member of followers) member.wipe();
-  for (const member of members) giveLines(member, members);
+  for (const member of followers) giveLines(member, members);
   ensemble.start(...followers);
   const version = versionAt(followers[0]);
   for (const member of followers) member.crash('kill');
-  for (const member of members) member.start();
+  return { ensemble, leader, followers, version };
+}
+
+test('a removed member with new lines does not tell another history of its removal', () => {
+  const { ensemble, leader, followers, version } = removeAndReplaceHistory();
+  giveLines(leader, ensemble.members);
+  for (const member of ensemble.members) member.start();
   ensemble.untilServing(followers);
   assert.deepEqual([leader, ...followers].map(versionAt), [0, version, version]);
+});
+
+test('the voters of another history do not take the removal with which a member starts', () => {
+  const { ensemble, followers, version } = removeAndReplaceHistory();
+  for (const member of ensemble.members) member.start();
+  ensemble.untilServing(followers);
+  assert.deepEqual(followers.map(versionAt), [version, version]);
 });

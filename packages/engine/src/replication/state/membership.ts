@@ -38,10 +38,10 @@ export interface MembershipFiles {
 
 export class Membership {
   /**
-   * Whether a committed configuration has listed this member since its start. The files of a member
+   * Whether a committed configuration is known to have listed this member. The files of a member
    * that is to be added have no version.
    */
-  wasListed = false;
+  wasListed: boolean;
   readonly #ensemble: EnsembleConfig;
   readonly #disk: Disk;
   readonly #files: MembershipFiles;
@@ -73,6 +73,7 @@ export class Membership {
     this.#ensemble = ensemble;
     this.#disk = disk;
     this.#isChangeable = isChangeable;
+    this.wasListed = ensemble.removedSelf !== null;
     this.#storedVersion = ensemble.members.version;
     this.#view = this.#newView(ensemble.members, isChangeable ? ensemble.proposedMembers : null);
   }

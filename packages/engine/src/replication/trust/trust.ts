@@ -243,6 +243,12 @@ export class Trust {
     return claim.id === this.claim.id && !areForeign(this.claim, claim);
   }
 
+  /** Whether a vote shows another history than this member's. That of ZooKeeper shows none. */
+  hasOtherHistory({ claimText }: Notification): boolean {
+    const claim = claimIn(parseClaimFields(claimText));
+    return claim !== null && (claim.id !== this.claim.id || areForeign(this.claim, claim));
+  }
+
   /** Decides what the election does with a vote. */
   weigh(sid: number, vote: Notification): Weight {
     return weigh(this.#standings(), sid, vote);
