@@ -39,6 +39,7 @@ export { memberFilesError } from './database/member-files.ts';
 export type { NeededFile } from './database/needed-files.ts';
 export { sessionSecretFile } from './database/password-file.ts';
 export * from './database/replica-events.ts';
+export type { Veto } from './database/replica-storage.ts';
 export * from './election/index.ts';
 export { OfflineDatabase } from './offline-database.ts';
 export * from './quorum/index.ts';

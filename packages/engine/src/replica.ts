@@ -12,7 +12,7 @@ import { databaseMissing } from './database/history-proof.ts';
 import type { NeededFile } from './database/needed-files.ts';
 import { loadPasswords } from './database/password-file.ts';
 import type { ReplicaEvents } from './database/replica-events.ts';
-import { ReplicaStorage } from './database/replica-storage.ts';
+import { ReplicaStorage, type Veto } from './database/replica-storage.ts';
 import { Member } from './replication/member.ts';
 import { ClientIntake } from './requests/client-intake.ts';
 import { LeaderDuties } from './requests/leader-duties.ts';
@@ -154,10 +154,10 @@ export class Replica implements TimerListener {
    * @throws StorageError when the data cannot be trusted
    * @throws DiskError when it cannot be read
    */
-  start(): RecoveryReport {
+  start(veto: Veto | null = null): RecoveryReport {
     const { clock } = this.#ports;
     const startMs = clock.monotonicMs();
-    const report = this.#storage.recover();
+    const report = this.#storage.recover(veto);
     this.#countRecovery(report, startMs, clock.monotonicMs());
     this.state.sessions.startIds(this.config.serverId, clock.wallMs());
     this.#startPasswords(report);

@@ -1,5 +1,5 @@
 import { type BackupFiles, readBackupFiles } from '@meerkat/archive/member-files';
-import { parseFields, type Replica, type TimerListener } from '@meerkat/engine';
+import { parseFields, type Replica, type TimerListener, type Veto } from '@meerkat/engine';
 import { errorText } from '@meerkat/protocol';
 import { type JoinedStore, jobOf } from './backup/archiver-messages.ts';
 import { type Answering, ArchiverProcess } from './backup/archiver-process.ts';
@@ -46,23 +46,26 @@ export class MemberBackup implements TimerListener {
 
   /**
    * Call it before the data is loaded: the time to start a process grows with the server's memory.
+   *
+   * @returns see `FirstData.checked`
    */
-  async start({ launcher, isStoreNew }: BackupStart): Promise<void> {
+  async start({ launcher, isStoreNew }: BackupStart): Promise<Veto | null> {
     const { words, clock, log } = this.#parts;
     const { store } = words.config.backup;
     await this.#read();
-    if (store === null) return;
+    if (store === null) return null;
     if (launcher === undefined) {
-      return log.warn(
+      log.warn(
         'backup.store starts no archiver in an embedded server: use the command `meerkat server`, or run `meerkat backup run` beside this one',
       );
+      return null;
     }
     const firstData = isStoreNew ? null : FirstData.of(this.#parts, words.config.backup);
     const answering = this.#answering(store, firstData);
     this.#process = new ArchiverProcess(launcher, answering, clock, log);
     this.#process.onStoreChecked = (hasBackup) => firstData?.onAnswer(hasBackup);
     this.#process.onTimer();
-    await firstData?.checked;
+    return (await firstData?.checked) ?? null;
   }
 
   /** Begins to watch, when the data is loaded. */

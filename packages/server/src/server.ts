@@ -218,11 +218,11 @@ export class Server implements RunningServer {
     try {
       await this.#admin?.start(this.#security.environment);
       await this.#tls?.start();
-      await this.#backup.start(backup);
+      const veto = await this.#backup.start(backup);
       await this.#listener.listen();
       if (this.#isDirectoryLost) throw new DirectoryLockedError(this.#config.replica.dataDir, null);
       this.#hasStarted = true;
-      const report = this.replica.start();
+      const report = this.replica.start(veto);
       // A removed member may dial before the first turn has ended.
       this.replica.state.rules.refresh(this.#clock.wallMs());
       this.#blocks.refresh();

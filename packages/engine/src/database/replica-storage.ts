@@ -33,6 +33,14 @@ import { Rescue } from './rescue.ts';
 import { SnapshotSchedule } from './snapshot-schedule.ts';
 import { StoredHistory } from './stored-history.ts';
 
+/** Keeps a member from trusting its files, for a reason that they cannot show. */
+export interface Veto {
+  /** Is read again for each message, so it may change. */
+  readonly reason: StorageError;
+  /** A leader's snapshot has replaced the files. */
+  onEnded(): void;
+}
+
 /** Receives the events of a replica's disk. */
 export interface ReplicaStorageListener extends TransactionLogListener {
   onSnapshotWritten(snapshot: WrittenSnapshot): void;
@@ -54,8 +62,6 @@ export interface ReplicaStorageListener extends TransactionLogListener {
  * history. The log is closed while the history is cut or replaced.
  */
 export class ReplicaStorage {
-  /** A reason that the files cannot show not to trust them. It ends with a leader's snapshot. */
-  veto: StorageError | null = null;
   readonly history: StoredHistory;
   readonly needed: NeededFiles;
   readonly #ports: Ports;
@@ -64,6 +70,7 @@ export class ReplicaStorage {
   readonly #database: Database;
   readonly #listener: ReplicaStorageListener;
   readonly #rescue: Rescue;
+  #veto: Veto | null = null;
   #log: TransactionLog | null = null;
   #snapshots: SnapshotSchedule | null = null;
   #directories: DataDirectories | null = null;
@@ -171,6 +178,11 @@ export class ReplicaStorage {
     return this.#directories;
   }
 
+  /** See `Veto`; null when there is none any more. */
+  get veto(): StorageError | null {
+    return this.#veto?.reason ?? null;
+  }
+
   /** Whether the files are not trusted, so that only a snapshot from a leader helps. */
   get isDistrusted(): boolean {
     return this.history.doubt !== null;
@@ -188,9 +200,10 @@ export class ReplicaStorage {
    * @throws StorageError when the data of a standalone replica cannot be trusted
    * @throws DiskError when it cannot be read
    */
-  recover(): RecoveryReport {
+  recover(veto: Veto | null = this.#veto): RecoveryReport {
+    this.#veto = veto;
     if (this.#config.ensemble === null) return this.#recover();
-    if (this.veto) return this.#distrust(this.veto);
+    if (veto !== null) return this.#distrust(veto.reason);
     try {
       return this.#recover();
     } catch (error) {
@@ -514,7 +527,8 @@ export class ReplicaStorage {
     );
     const finish: DiskDone = (error) => {
       if (error !== null) return done(error);
-      this.veto = this.history.doubt = null;
+      this.#veto?.onEnded();
+      this.#veto = this.history.doubt = null;
       this.history.keeper.begin(chainAt(zxid));
       this.needed.onCut();
       this.open();

@@ -6,6 +6,7 @@ import {
   type Replica,
   StorageError,
   sessionSecretFile,
+  type Veto,
   versionDirectory,
 } from '@meerkat/engine';
 import { serverLimits } from '../base/limits.ts';
@@ -14,7 +15,7 @@ import type { Log } from '../logging/log.ts';
 
 /** The parts of a server that `FirstData` uses. */
 export interface FirstDataParts {
-  readonly replica: Pick<Replica, 'config' | 'member'>;
+  readonly replica: Pick<Replica, 'config'>;
   /** Asks the owner of the server to close it, and to start a new one with `isStoreNew`. */
   restart(): void;
   /** Its timers end with the server. */
@@ -30,13 +31,18 @@ export interface FirstDataParts {
  * A store that is missing, unreadable or slow counts as one with a backup.
  */
 export class FirstData {
-  /** Resolves when the server may load its files. Rejects with a `StorageError` if it must not. */
-  readonly checked: Promise<void>;
+  /**
+   * Resolves when the server may start, with the argument of `Replica.start`. Rejects with a
+   * `StorageError` if it must not.
+   */
+  readonly checked: Promise<Veto | null>;
   /** Whether the server has the first data of `meerkat init`. Otherwise it is empty. */
   readonly isFromInit: boolean;
   readonly #parts: FirstDataParts;
   readonly #store: string;
   #onChecked: ((refusal: StorageError | null) => void) | null = null;
+  /** That of a member which has started, until a leader has synchronised it. */
+  #veto: { reason: StorageError; onEnded(): void } | null = null;
 
   /** Returns null for any other files. */
   static of(parts: FirstDataParts, { store }: BackupConfig): FirstData | null {
@@ -62,31 +68,32 @@ export class FirstData {
     this.checked = new Promise((resolve, reject) => {
       this.#onChecked = (refusal) => {
         this.#onChecked = null;
-        if (refusal === null) resolve();
-        else reject(refusal);
+        if (refusal === null) return resolve(null);
+        if (!this.#isMember) return reject(refusal);
+        this.#veto = { reason: refusal, onEnded: () => (this.#veto = null) };
+        resolve(this.#veto);
       };
     });
   }
 
   /** @param hasBackup or the reason why the archiver cannot tell */
   onAnswer(hasBackup: boolean | string): void {
-    const veto = this.#vetoOf(hasBackup);
-    const storage = this.#parts.replica.member?.context.storage;
-    if (storage === undefined) {
-      if (veto === null || hasBackup !== noAnswer) this.#onChecked?.(veto);
-      else this.#parts.log.warn(veto.message);
-    } else if (this.#onChecked !== null) {
-      storage.veto = veto;
-      this.#onChecked(null);
-    } else if (storage.veto !== null) {
-      if (veto !== null) storage.veto = veto;
-      else this.#parts.restart();
-    }
+    const refusal = this.#refusalOf(hasBackup);
+    if (this.#veto !== null) {
+      if (refusal === null) this.#parts.restart();
+      else this.#veto.reason = refusal;
+    } else if (refusal !== null && hasBackup === noAnswer && !this.#isMember) {
+      this.#parts.log.warn(refusal.message);
+    } else this.#onChecked?.(refusal);
   }
 
-  #vetoOf(hasBackup: boolean | string): StorageError | null {
+  get #isMember(): boolean {
+    return this.#parts.replica.config.ensemble !== null;
+  }
+
+  #refusalOf(hasBackup: boolean | string): StorageError | null {
     if (hasBackup === false) return null;
-    const isMember = this.#parts.replica.member !== null;
+    const isMember = this.#isMember;
     const restore = isMember
       ? 'Start the members that still have their data. If all have lost it, restore the backup: run meerkat set-up <directory> --restore on each machine, or use meerkat restore without an ensemble folder. A new ensemble needs another backup.store'
       : 'Restore it with meerkat restore --at latest. A new server needs another backup.store';
