@@ -58,7 +58,7 @@ pinFirstSeed('leader-needs-slow-member', 'a leader that is cut off from two of f
 });
 
 pin('late-vote-with-other-lines', 'a holder that moves between forgotten followers', (withheld) => {
-  for (let seed = 1; seed <= 5; seed++) {
+  for (let seed = 11; seed <= 15; seed++) {
     const simulation = new ScriptedLiveness(seed);
     simulation.allowances.withheld = withheld;
     simulation.forgetStreamsWithOtherLines();
