@@ -1,4 +1,4 @@
-/** The division of a member's memory (`docs/reference/sizing.md`). */
+/** The division of a member's memory (`docs/reference/limits.md`). */
 export const memoryLimits = {
   /**
    * The quota is this fraction of the limit, less `idleBytes`. Version 0.6 warned at this fraction,

@@ -7,7 +7,7 @@ export interface ProcessLimits {
   readonly heapBytes: number;
 }
 
-/** The fixed parts of a member's memory for what is not replicated (`docs/reference/sizing.md`). */
+/** The fixed parts of a member's memory for what is not replicated (`docs/reference/limits.md`). */
 export class MemoryShares {
   watchBytesMax: number = Infinity;
   sessionBytesMax: number = Infinity;

@@ -1,4 +1,4 @@
-/** The model of the rules for users and addresses (`docs/reference/rules.md`). */
+/** The model of the rules for users and addresses (`docs/reference/limits.md#rules`). */
 import type { ConfineRule } from '@meerkat/engine';
 import { CreateFlag, ErrorCode, hasSequentialFlag } from '@meerkat/protocol';
 import { answerRead, labelOf, type ModelAnswer, type ModelRead } from './model-reads.ts';

@@ -10,7 +10,7 @@ import { printReport, withAdminOptions } from '../../lookup/admin-options.ts';
 const help = `
 A client is an address, a network, or a user as meerkat top shows it. A new rule replaces the one of
 its kind and client, but a limit keeps the rate that you do not name.
-Changes need a superuser, and no rule applies to one. See docs/reference/rules.md.
+Changes need a superuser, and no rule applies to one. See docs/reference/limits.md.
 Exit status: 0 all members enforce the rules, 1 some do not, 3 no answer or refused.
 
 Examples:

@@ -47,7 +47,7 @@ export async function editRules(
       throw new ApiError(
         'BADARGUMENTS',
         `Cannot set the rule: ${after}.`,
-        'See docs/reference/rules.md.',
+        'See docs/reference/limits.md#rules.',
       );
     }
     const isKept = (rule: Rule): boolean => current.some((old) => isDeepStrictEqual(old, rule));

@@ -19,7 +19,7 @@ export const otherKeys: readonly ConfigurationKey[] = [
     'ioThreads',
     threadCount,
     'auto',
-    'number of [I/O threads](sizing.md#cores-and-threads) for TLS, and their maximum for plain connections under load: `auto` follows the cores; 0 keeps all connections on the main thread; only in Meerkat',
+    'number of [I/O threads](limits.md#cores-and-threads) for TLS, and their maximum for plain connections under load: `auto` follows the cores; 0 keeps all connections on the main thread; only in Meerkat',
     'server.listener.ioThreads',
   ),
   ...ignored('`ioThreads` sets the threads for client connections', {
