@@ -1,4 +1,4 @@
-# Publishes a tag that `npm run release` has prepared: docs/internals/releasing.md. No credential is stored:
+# Publishes a tag that `npm run release` has prepared: docs/internals/testing.md. No credential is stored:
 # each job gets a short-lived token, and the jobs that publish install no dependencies.
 name: Release
 

@@ -1,4 +1,4 @@
-/** `npm run fuzz`: see docs/internals/simulation.md#fuzzing. */
+/** `npm run fuzz`: see docs/internals/testing.md#fuzzing. */
 import { randomInt } from 'node:crypto';
 import { readFileSync } from 'node:fs';
 import { availableParallelism } from 'node:os';

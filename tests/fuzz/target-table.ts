@@ -27,7 +27,7 @@ const replies = () => import('./targets/replies.ts');
 const requests = () => import('./targets/requests.ts');
 const transaction = () => import('./targets/transaction.ts');
 
-/** All parsers that read from a network or a file. docs/internals/simulation.md lists them. */
+/** All parsers that read from a network or a file. docs/internals/testing.md lists them. */
 export const targetTable: readonly TargetEntry[] = [
   { name: 'frames', share: 1500, load: async () => (await frames()).frames() },
   { name: 'requests', share: 10, load: async () => (await requests()).requests() },

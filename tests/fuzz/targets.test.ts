@@ -17,7 +17,7 @@ for (const entry of targetTable) {
 }
 
 test('the page about fuzzing lists every target', () => {
-  const page = readFileSync(join(repositoryRoot, 'docs/internals/simulation.md'), 'utf8');
+  const page = readFileSync(join(repositoryRoot, 'docs/internals/testing.md'), 'utf8');
   const table = /^\| Input \| Targets \|\n(\|.*\n)+/m.exec(page)?.[0] ?? '';
   const listed = [...table.matchAll(/`([a-z\d-]+)`/g)].map(([, name]) => name);
   assert.deepEqual(new Set(listed), new Set(targetTable.map(({ name }) => name)));

@@ -34,7 +34,7 @@ peerTest(
         machine,
       );
       const { stdout: files } = await runProgramOk('dpkg-deb', ['-c', name], { cwd: folder });
-      for (const page of ['guides/recovery', 'reference/commands', 'internals/lost-disks']) {
+      for (const page of ['guides/recovery', 'reference/commands', 'internals/design']) {
         assert.ok(files.includes(`meerkat/docs/${page}.md`), page);
       }
     }

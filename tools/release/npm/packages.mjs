@@ -1,4 +1,4 @@
-// Builds the three npm packages from the workspaces (docs/internals/reasons.md#packaging).
+// Builds the three npm packages from the workspaces (docs/internals/design.md#packaging).
 import { cpSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { root } from '../../shared/set-up.mjs';

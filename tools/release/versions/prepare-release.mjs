@@ -79,7 +79,7 @@ function* notesProblems(version, notes, previous) {
   if (previous === undefined) return;
   const allowed = allowedVersions(previous, notes);
   if (!allowed.includes(version)) {
-    yield `The changes since ${previous} need ${allowed.join(' or ')}: see docs/internals/releasing.md#write-the-changelog.`;
+    yield `The changes since ${previous} need ${allowed.join(' or ')}: see docs/internals/testing.md#write-the-changelog.`;
   }
 }
 
@@ -88,7 +88,7 @@ function addressProblems() {
     .filter((path) => readSource(path).includes('example.org'))
     .map(
       (path) =>
-        `${path} has the placeholder example.org. Replace it: see docs/internals/releasing.md.`,
+        `${path} has the placeholder example.org. Replace it: see docs/internals/testing.md#releasing.`,
     );
 }
 

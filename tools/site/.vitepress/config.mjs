@@ -21,7 +21,7 @@ export default {
     nav: [
       { text: 'Guides', link: '/docs/guides/tutorial', activeMatch: '^/docs/guides/' },
       { text: 'Reference', link: '/docs/reference/glossary', activeMatch: '^/docs/reference/' },
-      { text: 'Internals', link: '/docs/internals/reasons', activeMatch: '^/docs/internals/' },
+      { text: 'Internals', link: '/docs/internals/design', activeMatch: '^/docs/internals/' },
       { text: 'API', link: '/api/@meerkat/client/', activeMatch: '^/api/' },
       // With a target, the router leaves the link to the browser.
       { text: 'Playground', link: '/playground/', target: '_self' },

@@ -17,7 +17,8 @@ import { type Candidate, noCandidate, PeerState, type Vote } from './vote.ts';
  * ```
  *
  * Meerkat appends its claim (`history-claim.ts`) as a string, and then its id as a long. ZooKeeper
- * does not read that far.
+ * does not read that far. The id keeps a vote from counting twice if two addresses lead to one
+ * member.
  */
 export interface Notification extends Candidate {
   readonly state: PeerState;

@@ -1,6 +1,8 @@
 /*
  * Flags affect the whole process, so only the command `meerkat` sets them, and an embedded server
  * does not. V8 reports a flag that it does not know on the standard error, and runs without it.
+ *
+ * V8 keeps its four helper threads: with fewer, full collections pause for longer.
  */
 import { setFlagsFromString } from 'node:v8';
 import { runInNewContext } from 'node:vm';

@@ -66,7 +66,7 @@ export function isKnownToAll(
   return others.every((other) => {
     if (other.isDamaged) return true;
     const record = recordOf(other);
-    // An id is provisional again after an epoch that the record lacks (`lost-disks.md`).
+    // An id is provisional again after an epoch that the record lacks.
     const epochFile = other.disk.durableContent(`${other.snapshotDirectory}/currentEpoch`);
     const epoch = Number(epochFile ? String.fromCharCode(...epochFile) : 0);
     return record?.isFinal === true && record.epoch >= epoch && (!isVoter || knows(record));

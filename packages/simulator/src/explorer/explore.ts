@@ -4,7 +4,12 @@ import { missingRules } from './missing-rules.ts';
 import { gatePlans, soakPlans } from './plans.ts';
 
 // `npm run explore` runs the given plans, or those of the gate or the soak. See
-// docs/internals/explorer.md.
+// docs/internals/testing.md#the-explorer.
+//
+//   --soak          the plans of the soak
+//   --seconds N     stops each plan after so much processor time
+//   --replay TEXT   prints one scenario; `wipe 1 !4` has a power failure at its fourth disk write
+//   --without NAME  takes a rule of `missing-rules.ts` out of the engine, and finds the fault
 const { values, positionals } = parseArgs({
   options: {
     soak: { type: 'boolean', default: false },

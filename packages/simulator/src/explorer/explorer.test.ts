@@ -14,9 +14,9 @@ async function keyAfter(text: string, isSymmetric = true): Promise<string> {
   return stateKey(run.site, { hasCopies: false, isSymmetric });
 }
 
-test('the oracle has the rows of the table in lost-disks.md', () => {
+test('the oracle has the rows of the table of lost disks in design.md', () => {
   const page = readFileSync(
-    new URL('../../../../docs/internals/lost-disks.md', import.meta.url),
+    new URL('../../../../docs/internals/design.md', import.meta.url),
     'utf8',
   );
   const [table = ''] = /^\| \*\*No loss[\s\S]*?\n\n/m.exec(page) ?? [];

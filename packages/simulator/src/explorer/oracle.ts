@@ -1,4 +1,4 @@
-/** Compares each loss and each wait with the table in `docs/internals/lost-disks.md`. */
+/** Compares each loss and each wait with the table of lost disks in `docs/internals/design.md`. */
 import type { Row } from './rows.ts';
 import { hasTwoLists, listOf, type Setup } from './scenario.ts';
 import {

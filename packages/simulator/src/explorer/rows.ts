@@ -1,4 +1,4 @@
-/** The rows of the table in `docs/internals/lost-disks.md`, by their first words. */
+/** The rows of the table of lost disks in `docs/internals/design.md`, by their first words. */
 export const rows = {
   replacedDiskJoins: 'Voters come back empty',
   foreignDiskStaysOut: 'A minority gets disks of another ensemble',

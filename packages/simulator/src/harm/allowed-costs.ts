@@ -1,4 +1,7 @@
-/** The cost that each kind of fault may have for the clients. All times are in ms. */
+/**
+ * The cost that each kind of fault may have for the clients. All times are in ms. They are derived
+ * from the timeouts: only the benchmarks compare with a real ZooKeeper.
+ */
 import type { AllowanceId } from '../allowances/allowance-table.ts';
 
 /** The shortest session timeout that a promise covers. */

@@ -357,7 +357,7 @@ export class LivenessSimulation extends EnsembleWorld {
    * delay that one once. A slow link or processor shows only under load, so the time begins again
    * when such a member is first elected, since its followers may have to copy its data, and when it
    * first serves. It may stay while it answers each request in time, also those for a session or a
-   * linearizable read (`elections.md`).
+   * linearizable read (`design.md`).
    */
   protected demandWrites(healthy: readonly EnsembleMember[]): void {
     const writers = this.#writers.filter(({ member }) => healthy.includes(member));
@@ -409,7 +409,7 @@ export class LivenessSimulation extends EnsembleWorld {
 
   /**
    * A leader that is cut off from a part of the quorum stays, even if it is slow or needs a slow
-   * follower (`elections.md`).
+   * follower (`design.md`).
    */
   #isSlowMemberNeeded(healthy: readonly EnsembleMember[]): boolean {
     const { leader, fabric } = this;
@@ -529,7 +529,7 @@ const idleMs = 6000;
 const burstBytesMax = 400_000;
 /** The syncs in a row of an election and a write, where each directory runs one at a time. */
 const slowElectionSteps = 8;
-/** The further syncs of a leader with other `server.N` lines (`elections.md`). */
+/** The further syncs of a leader with other `server.N` lines (`design.md`). */
 const newListSteps = 3;
 /** The round trips and syncs of a new epoch, at the longest latency, and none of an election. */
 const handoverMsMax = 250;

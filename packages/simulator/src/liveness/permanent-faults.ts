@@ -122,7 +122,7 @@ export class PermanentFaults implements Obstacles {
     const peers = this.#world.members.length - 1;
     if (slowdown === 'computes slowly') return factorMax;
     // A proposal may wait for three syncs, and has `syncLimit` for them. It waits for two more
-    // while a new list is stored (`elections.md`).
+    // while a new list is stored (`design.md`).
     const share = this.#world.members.some(({ otherList }) => otherList !== null) ? 0.18 : 0.3;
     if (slowdown === 'syncs slowly')
       return isOfAll ? (share * this.#syncLimitMs) / healthySyncMs : factorMax;

@@ -3,7 +3,7 @@ import { test } from 'node:test';
 import { gatePlans } from '../explorer/plans.ts';
 import { explore } from '../explorer/reports.ts';
 
-test("each loss and wait after an operator's steps has a row in lost-disks.md, and each row is reached", async (t) => {
+test("each loss and wait after an operator's steps has a row in design.md, and each row is reached", async (t) => {
   const lines: string[] = [];
   const outcome = await explore(gatePlans, { print: (line) => lines.push(line) });
   assert.deepEqual(outcome.faults, [], lines.join('\n'));

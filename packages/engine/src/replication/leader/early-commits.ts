@@ -20,7 +20,12 @@
  *    waits for all earlier proposals anyway.
  * 6. **A failed leader counts its offers as committed** when it votes (`Backoff`).
  *
- * `docs/internals/early-commits.md` has the whole argument.
+ * Other parts need no change. A write or a sync is ordered behind all earlier proposals, and each
+ * member refuses a client that is ahead of it. An observer may cut an early commit and get it
+ * again, because it is in no quorum.
+ *
+ * A leader that stops or hands over commits no more, so it sends no history to a follower of rule
+ * 4. Only a follower that announces the capability gets offers: its own key decides that.
  */
 import { assert, asZxid, type Zxid } from '@meerkat/protocol';
 import type { LearnerHandler } from '../learner-master/learner-handler.ts';

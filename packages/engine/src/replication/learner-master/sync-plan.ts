@@ -1,4 +1,11 @@
-/** Chooses how a learner is brought to the leader's history (`LearnerHandler.syncFollower`). */
+/**
+ * Chooses how a learner is brought to the leader's history (`LearnerHandler.syncFollower`).
+ *
+ * Equal histories can end at different zxids: until its first write, the tree of a leader is at the
+ * start of its epoch, and so are its snapshots. A learner with the same transactions gets an empty
+ * DIFF. Such a snapshot does not name its last transaction, so if the leader has only that, a
+ * learner that has missed the epoch gets a SNAP.
+ */
 import { asZxid, counterOf, epochOf, type Zxid } from '@meerkat/protocol';
 import type { RecentTransactions } from '../state/recent-transactions.ts';
 import type { HistoryClaim } from '../wire/history-claim.ts';

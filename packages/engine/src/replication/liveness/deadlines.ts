@@ -1,6 +1,22 @@
 /**
  * The deadlines of members that serve, as pure functions of `Timeouts` and of the ages that
- * `RunningClock` measures. `docs/internals/elections.md` lists what each one guarantees.
+ * `RunningClock` measures. With those of other files, nine rules decide who is slow or gone:
+ *
+ * ```text
+ *  Decision                  Rule               It guarantees that
+ *  a master drops a learner  learnerDeadline    a silent or stalled learner is not in sync
+ *                            LearnerOutbox      a slow learner does not fill its master's memory
+ *  a leader gives up         quorumDeadline     no write waits longer than syncLimit for a leader
+ *                                               that others can replace, unless it is busy
+ *                            DiskWait           a slow disk does not keep a faster quorum waiting
+ *  a member leaves its role  diskDeadline       transactions do not pile up for a disk that hangs
+ *  a learner leaves          leaderDeadline     it waits syncLimit alone, and leaderTimeoutMs with
+ *                                               a quorum
+ *  an attempt has failed     JoinTimeout        faulty candidates share one syncLimit
+ *  a candidate is passed     Backoff            a leader that knows of its failure does not win
+ *  over                      silentLeaderOf     nor does a silent one: its learners close their
+ *                                               election links to it
+ * ```
  */
 import type { LeaderEndReason, LearnerEndReason, StuckDisk } from '../../base/role-end-reason.ts';
 import type { Timeouts } from './timeouts.ts';

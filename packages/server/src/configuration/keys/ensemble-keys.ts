@@ -119,7 +119,7 @@ export const ensembleKeys: readonly ConfigurationKey[] = [
     'bootstrapNeedsAllVoters',
     strictBoolean,
     'false',
-    'empty members elect their first leader only when all voters run, so a majority with [new disks](../internals/lost-disks.md) begins no empty tree; only in Meerkat',
+    'empty members elect their first leader only when all voters run, so a majority with [new disks](../internals/design.md#lost-and-damaged-disks) begins no empty tree; only in Meerkat',
     'ensemble.bootstrapNeedsAllVoters',
   ),
   supported(

@@ -7,6 +7,9 @@ import { RelayedTls } from './relayed-tls.ts';
 /**
  * Controls how many bytes of a handshake OpenSSL gets, and when. By itself, Node would read and
  * check a chain of 100 KB without any callback. After the handshake, the gate is out of the way.
+ * A TLS connection cannot change its thread, so a forged chain would delay all clients there. The
+ * gate is always on, so that its limits hold for the first attacker too. Windows has no socket
+ * descriptors, so only the first message is rationed there.
  *
  * Node cannot report that a socket is readable without reading it, so the gate polls. The intervals
  * grow with the wait, so that a silent peer costs less than the first step of its handshake.
