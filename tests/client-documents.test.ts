@@ -8,8 +8,8 @@ import { blocksOfDocument } from './examples/example-blocks.ts';
 import { repositoryRoot } from './harness/paths.ts';
 
 /*
- * Compiles the examples of the pages about the client, and checks the tables of
- * docs/reference/client.md. `process/examples.test.ts` runs those with the fence `ts run`.
+ * Compiles the examples of the pages about the client, and checks the doc comments of its options.
+ * `process/examples.test.ts` runs the examples with the fence `ts run`.
  */
 
 /** Declarations that the examples use. `old-programs.test.ts` reads them from each release. */
@@ -46,8 +46,6 @@ declare global {
 }
 `;
 
-const text = textOf('docs/reference/client.md');
-
 test('the examples of the pages about the client compile', () => {
   const countsMin = {
     'docs/reference/client.md': 7,
@@ -71,28 +69,31 @@ for (const [file, name] of [
   ['base/limits.ts', 'ClientLimits'],
   ['node/tls-options.ts', 'TlsOptions'],
 ] as const) {
-  test(`docs/reference/client.md has every option of ${name}`, () => {
-    const source = readFileSync(join(repositoryRoot, 'packages/client/src', file), 'utf8');
-    const body = new RegExp(`^export interface ${name}\\b[^{]*\\{\\n([\\s\\S]*?)^\\}`, 'm').exec(
-      source,
-    );
-    const options = [...(body?.[1] ?? '').matchAll(/^ {2}readonly (\w+)\??:/gm)];
-    assert.ok(options.length >= 4, name);
-    for (const [, option] of options) {
-      const isInTable = new RegExp(`^\\|[^|]*\`${option}\``, 'm').test(text);
-      assert.ok(isInTable, `no word about ${option}`);
-    }
+  test(`every option of ${name} has a doc comment`, () => {
+    const comments = commentsOf(file, name);
+    assert.ok(comments.size >= 4, name);
+    for (const [option, comment] of comments) assert.ok(comment, `no word about ${option}`);
   });
 }
 
-test('docs/reference/client.md has every default of a bound', () => {
+test('the doc comment of every bound has its default', () => {
+  const comments = commentsOf('base/limits.ts', 'ClientLimits');
   for (const [name, value] of Object.entries(client.defaultLimits)) {
-    const row = text.split('\n').find((line) => line.startsWith(`| \`${name}\``)) ?? '';
-    const said = /\| ([\d,]+)( [KM]iB)? \|/.exec(row);
+    const said = /Default ([\d,]+)( [KM]iB)?/.exec(comments.get(name) ?? '');
     const unit = { ' KiB': 1024, ' MiB': 1024 * 1024 }[said?.[2] ?? ''] ?? 1;
     assert.equal(Number((said?.[1] ?? '').replaceAll(',', '')) * unit, value, name);
   }
 });
+
+/** The doc comment of each field of an interface of the client, in one line; '' if it has none. */
+function commentsOf(file: string, name: string): Map<string, string> {
+  const source = textOf(`packages/client/src/${file}`);
+  const body = new RegExp(`^export interface ${name}\\b[^{]*\\{\\n(.*?)^\\}`, 'ms').exec(source);
+  const fields = (body?.[1] ?? '').matchAll(/^(?: {2}\/\*\*(.*?)\*\/\n)? {2}readonly (\w+)\??:/gms);
+  return new Map(
+    [...fields].map(([, comment = '', field = '']) => [field, comment.replaceAll(/\n +\*/g, '')]),
+  );
+}
 
 function textOf(page: string): string {
   return readFileSync(join(repositoryRoot, page), 'utf8');

@@ -16,7 +16,6 @@ const blocks = [
   ...['docs/reference/client.md', 'docs/reference/recipes.md']
     .flatMap(blocksOfDocument)
     .filter(({ isRun }) => isRun),
-  ...blocksOfDocument('docs/reference/testing.md'),
   ...blocksOfTables('examples/other-clients.md'),
   ...blocksOfDocument('packages/client/README.md'),
   ...blocksOfPackage('client'),

@@ -1,4 +1,4 @@
-"""Starts `meerkat test-server`, uses it with kazoo and controls it over HTTP, as docs/reference/testing.md shows.
+"""Starts `meerkat test-server`, uses it with kazoo and controls it over HTTP, as examples/test-server.md shows.
 Prints one JSON line per check. Usage: test_server_kazoo.py node meerkat.js"""
 
 import json

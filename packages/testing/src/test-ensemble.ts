@@ -214,6 +214,9 @@ export class TestEnsemble implements AsyncDisposable {
    * `partition([[0], [1, 2]])` separates member 0 from the others, `partition([[0, 1, 2], [zk]])`
    * one client of `client()` from all members, `partition([[0, 1, 2], ['clients']])` all clients.
    *
+   * A leader in a minority steps down after five ticks. `advanceTime(20_000)` also leaves time for
+   * the next election.
+   *
    * @throws Error when a group is invalid
    */
   partition(groups: readonly PartitionGroup[]): void {
@@ -243,6 +246,9 @@ export class TestEnsemble implements AsyncDisposable {
   /**
    * Stops a member if it is running, and starts it, also after `kill` or a failure. To wait until
    * it serves clients again, use `ready`.
+   *
+   * A client notices a restart asynchronously: wait for its state `disconnected`, then for
+   * `zk.connected()`.
    */
   async restart(member?: number | TestMember): Promise<void> {
     const found = this.#findMember(member, 'restart');

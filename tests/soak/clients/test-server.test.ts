@@ -22,12 +22,12 @@ peerTest('a Python program can use meerkat test-server', ['kazoo'], async () => 
 const env = { PATH: [join(repositoryRoot, 'node_modules/.bin'), process.env.PATH].join(delimiter) };
 
 function examplesIn(language: string): string[] {
-  const page = readFileSync(join(repositoryRoot, 'docs/reference/testing.md'), 'utf8');
+  const page = readFileSync(join(repositoryRoot, 'examples/test-server.md'), 'utf8');
   const blocks = page.matchAll(RegExp(`^\`\`\`${language}\n(.*?)^\`\`\`$`, 'gms'));
   return [...blocks].map(([, code = '']) => code);
 }
 
-peerTest('the Python example of docs/reference/testing.md passes', ['kazoo-suite'], async () => {
+peerTest('the Python example of examples/test-server.md passes', ['kazoo-suite'], async () => {
   const cwd = temporaryDirectory('python-example');
   writeFileSync(join(cwd, 'test_example.py'), examplesIn('python').join(''));
   const { stdout } = await runProgramOk(pythonPath, ['-m', 'pytest'], { cwd, env });
@@ -35,7 +35,7 @@ peerTest('the Python example of docs/reference/testing.md passes', ['kazoo-suite
 });
 
 peerTest(
-  'the Java example of docs/reference/testing.md runs',
+  'the Java example of examples/test-server.md runs',
   ['javac', 'zookeeper.jar'],
   async () => {
     const cwd = temporaryDirectory('java-example');

@@ -69,7 +69,7 @@ export const walkLimits = {
   nameOverheadBytes: 32,
 } as const;
 
-/** The pauses and waits of recipes, ms. docs/reference/recipes.md states them. */
+/** The pauses and waits of recipes, ms. The doc comments of the recipes state them. */
 export const recipeLimits = {
   /** The pause before a failed request is repeated. It doubles up to `retryPauseMsMax`. */
   firstRetryPauseMs: 100,

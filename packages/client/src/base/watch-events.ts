@@ -28,7 +28,10 @@ export interface WatchEvent {
   readonly zxid: Zxid;
 }
 
-/** Receives watch events. A function that is registered twice on a path is called once. */
+/**
+ * Receives watch events. A function that is registered twice on a path is called once. It runs in
+ * the `AsyncLocalStorage` context of `connect`, unless you wrap it in `AsyncResource.bind`.
+ */
 export type Watcher = (event: WatchEvent) => void;
 
 /** The kinds of watches, with the names of `setWatches2`. */

@@ -45,7 +45,10 @@ export interface ClientOptions extends Partial<ClientLimits> {
    * Kerberos needs the package `koffi`. A server without SASL causes the state `authFailed`.
    */
   readonly sasl?: SaslCredential;
-  /** Time limit of calls without an own `timeoutMs`, ms. Default: no limit. */
+  /**
+   * Time limit of calls without an own `timeoutMs`, ms; `timeoutMs: Infinity` lifts it for one
+   * call. Recipes ignore it. Default: no limit.
+   */
   readonly requestTimeoutMs?: number;
   /**
    * Whether watches are set again after a reconnect. Default true (the opposite of Java's

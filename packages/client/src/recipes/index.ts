@@ -3,6 +3,16 @@
  * work with any ZooKeeper server, and share their znodes with the recipes of the same name in
  * Apache Curator. `docs/reference/recipes.md` leads from a task to the recipe.
  *
+ * A recipe repeats a request after a lost connection or a refusal that may pass. The pause doubles
+ * from 100 ms to 5 s, and is shortened at random by up to a half. A request is never repeated while
+ * it is in flight, so recipes ignore the client's `requestTimeoutMs`. `release` and `close` wait
+ * until their znode is deleted or the session has ended.
+ *
+ * A wait goes on, but emits a `ZooKeeperWarning`, after a session timeout without a first
+ * connection, after eight refusals in a row, after 30 s on a read-only server, and after 30 s of
+ * waiting without `timeoutMs` for a lock of the same client. A client repeats a warning at most
+ * every ten minutes.
+ *
  * @module @meerkat/client/recipes
  */
 

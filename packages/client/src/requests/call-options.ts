@@ -84,7 +84,7 @@ export interface AddWatchOptions extends RequestOptions {
 export interface RemoveWatchesOptions extends RequestOptions {
   /** The kind of watches to remove. Default `any`: all kinds. */
   readonly type?: WatchSelection;
-  /** The watcher to remove. Default: all watchers of that kind. */
+  /** The watcher to remove. Default: all of that kind, also those of streams and recipes. */
   readonly watcher?: Watcher;
   /**
    * Whether the watches are removed from the client alone when there is no connection. Default

@@ -89,7 +89,7 @@ export function lostLeader(circumstances: Circumstances): AllowedCost {
 function replacedLeader(circumstances: Circumstances): AllowedCost {
   const isBrief = circumstances.silenceMs <= 0.7 * circumstances.tickTimeMs;
   const cost = { ...lostLeader(circumstances), leaderStaysMs: isBrief ? Infinity : 0 };
-  // A leader can be heard again on one stream while TCP backs off on the other (`guarantees.md`).
+  // A leader can be heard again on one stream while TCP backs off on the other, for 3.1 s.
   if (circumstances.silenceMs >= 3200) return cost;
   return { ...cost, exceptions: [['leader-heard-on-one-stream', { withoutWritesMs: 3300 }]] };
 }

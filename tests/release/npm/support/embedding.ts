@@ -15,7 +15,9 @@ export async function assertRunsExample(project: Project, node = 'node'): Promis
 
 /** Compiles and runs the tests of the manual as they are printed. */
 export async function assertRunsTestsOfManual(project: Project): Promise<void> {
-  const blocks = blocksOfDocument('docs/reference/testing.md');
+  const blocks = blocksOfDocument('docs/reference/client.md').filter(({ code }) =>
+    code.includes('meerkat/testing'),
+  );
   assert.ok(blocks.some(({ code }) => code.includes('new Mutex(')));
   for (const [index, { code }] of blocks.entries()) project.write(`manual-${index}.mts`, code);
   const files = blocks.map((_, index) => `manual-${index}.mts`);

@@ -33,7 +33,21 @@ export interface CacheSnapshot {
   readonly zxid: bigint;
 }
 
-/** The common part of all caches: a copy of znodes that follows the server. */
+/**
+ * The common part of all caches: a copy of znodes that follows the server. It reads in rounds, so
+ * it starts and reports a change within a few round trips, also on a busy tree. At `inStep`, it has
+ * all changes from before its last round, and maybe some later ones.
+ *
+ * If the client may not read the root, `start` fails with `NoAuthError`, and a running cache keeps
+ * its znodes and sets `problem`. A forbidden znode below the root is left out with its subtree.
+ * Meerkat sends access notices, so the cache follows a new ACL, rule or identity without polling.
+ *
+ * A server without these notices, such as ZooKeeper, reports neither a new ACL nor the changes that
+ * it hides. The cache then tries the forbidden znodes again in turn, and every 20 s compares the
+ * Stat of its root and of the next 1,000 znodes with the server's. A hidden creation and deletion
+ * that offset each other take two such turns. Until then, `isInStep` and `snapshot` do not show the
+ * change.
+ */
 export class ZnodeCache implements AsyncDisposable {
   /** The cached znode, or the root of the cached tree. */
   readonly path: string;
@@ -147,7 +161,10 @@ export class ZnodeCache implements AsyncDisposable {
     }
   }
 
-  /** Stops following the server, and removes the watches. The cached znodes remain readable. */
+  /**
+   * Stops following the server, and removes the watches. After a second, it leaves that to the
+   * background. The cached znodes remain readable.
+   */
   close(): Promise<void> {
     return this.#znodes.close();
   }

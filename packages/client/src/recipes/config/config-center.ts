@@ -58,6 +58,10 @@ export interface ConfigSetOptions<K> extends WaitOptions {
  * for await (const pool of config.changesOf('pool', { signal })) await rebuild(pool);
  * ```
  *
+ * Keys that change in every round trip are read with one `multiRead`. If that fails, the values
+ * wait for a break in the writes: with more keys than the server's `multiRead.maxOps`, and on
+ * ZooKeeper 3.5, which closes the connection once.
+ *
  * Layout: see `prepareConfigWrite`. The values are JSON, which any tool can read and write.
  */
 export class ConfigCenter<K extends ConfigKeys> implements AsyncDisposable {

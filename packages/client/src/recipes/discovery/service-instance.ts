@@ -8,7 +8,8 @@ import { pathProblem } from '../../base/paths.ts';
  *
  * Layout: the JSON of Curator's `ServiceInstance`, with the fields in Jackson's order. `weight`,
  * `zone` and `metadata` are fields of its `payload`, which a Java process reads as a `Map`. Any
- * other kind of payload is in `payload`.
+ * other kind of payload is in `payload`. With the payload type `Void`, Java can read only
+ * instances without one.
  */
 export interface ServiceInstance {
   readonly name: string;

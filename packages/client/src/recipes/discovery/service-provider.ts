@@ -45,6 +45,10 @@ export interface ServiceProviderOptions extends WaitOptions {
  * const answer = await billing.use((instance) => fetch(uriOf(instance)), { attemptsMax: 3 });
  * ```
  *
+ * A selection takes about the same time for any number of instances. Only a `filter` and a further
+ * attempt visit all of them. So does the first selection after a change, if an instance is down, or
+ * with `weightedRandom`, `sticky` or `leastLoaded`.
+ *
  * Curator's `ServiceProvider`, with additional strategies by weight and by load.
  */
 export class ServiceProvider implements AsyncDisposable {

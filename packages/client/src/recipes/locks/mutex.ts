@@ -38,6 +38,9 @@ export interface MutexOptions extends LockOptions {
  * await runReport({ signal: lock.lost, fencingToken: lock.token });
  * ```
  *
+ * If the server refuses the znode of a waiter or its watch, the waiter pauses, and then joins the
+ * queue again at its end.
+ *
  * Layout: ephemeral sequential children of the path, which is a container; Curator's
  * `InterProcessMutex`.
  */

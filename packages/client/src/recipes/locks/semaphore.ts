@@ -30,6 +30,8 @@ export interface SemaphoreOptions extends LockOptions {
  * await using lease = await downloads.acquire({ signal });
  * ```
  *
+ * The tokens of its leases do not separate the current holders from each other.
+ *
  * Layout: Curator's `InterProcessSemaphoreV2`: a mutex at `locks`, and the leases
  * `_c_<uuid>-lease-0000000000` below `leases`.
  */

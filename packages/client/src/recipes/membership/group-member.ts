@@ -74,7 +74,11 @@ export class GroupMember implements AsyncDisposable {
     return await withTimeout(zk, options, `Group ${path} was not joined as ${id}`, join, { undo });
   }
 
-  /** The data of all members by id, including this one. */
+  /**
+   * The data of all members by id, including this one. In a busy group, the entries can be from
+   * different moments. Each call makes a copy: to handle single changes among thousands of members,
+   * use a `ChildrenCache` on the same path.
+   */
   get members(): Map<string, Uint8Array | null> {
     return new Map(this.#members.values);
   }

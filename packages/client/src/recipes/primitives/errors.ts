@@ -30,7 +30,8 @@ export class LeaseLostError extends Error {
 /**
  * The numbers of a recipe are used up: the server's counter for sequential znodes, after 2^31
  * changes below one parent, or the ids of an `IdSequence`. The order of further znodes would be
- * undefined, so locks, elections and queues reject them.
+ * undefined, so locks, elections and queues reject them. Delete the path of such a recipe while it
+ * is not in use.
  */
 export class NumbersUsedUpError extends Error {
   static {

@@ -8,12 +8,13 @@ import { LeaseLostError } from './errors.ts';
  *
  * - `disconnected` (default): as soon as the connection is lost. The server may still keep the
  *   lease, but the client cannot know. Two holders overlap only if this process is paused, or if
- *   its server is cut off from the leader and has not noticed yet (up to `syncLimit` ticks) while
- *   the session timeout is shorter than that.
+ *   its server runs ZooKeeper, is cut off from the leader and has not noticed yet (up to
+ *   `syncLimit` ticks), while the session timeout is shorter than that.
  * - `expired`: when the client has been disconnected for a third of the session timeout. The server
  *   is certain to keep the session that long, because a client notices a lost connection after two
  *   thirds of the timeout at the latest. Work that stops late can overlap with the next holder, and
- *   so can a holder whose session an operator ends meanwhile: check the fencing token.
+ *   so can a holder whose session an operator ends meanwhile: check the fencing token. The lease
+ *   is lost sooner if no server has answered for the whole timeout.
  */
 export type LostWhen = 'disconnected' | 'expired';
 

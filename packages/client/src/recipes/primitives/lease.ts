@@ -19,9 +19,14 @@ export interface Lease extends AsyncDisposable {
   readonly token: bigint;
   /**
    * Aborts with a `LeaseLostError` when the lease is lost or may be lost; not when it is released.
+   * On Meerkat, it also aborts when an ACL forbids the znode.
    */
   readonly lost: AbortSignal;
-  /** True until the lease is released or lost. Also turns false in a blocked event loop. */
+  /**
+   * True until the lease is released or lost. Also turns false in a blocked event loop: when no
+   * server has confirmed the session for two thirds of its timeout, or with `lostWhen: 'expired'`
+   * for all of it.
+   */
   readonly isHeld: boolean;
   /** For `zk.multi([lease.check, …])`, which fails with `NoNodeError` once the lease is gone. */
   readonly check: MultiOperation;

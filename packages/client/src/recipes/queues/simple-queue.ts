@@ -25,6 +25,9 @@ export interface SimpleQueueOptions {
  * const bytes = await queue.take({ timeoutMs: 5000 });
  * ```
  *
+ * A deletion cannot be recalled. If it is in flight at `timeoutMs` or at an abort, the call goes on
+ * until the client knows the outcome or its session ends.
+ *
  * Layout: ZooKeeper's queue recipe and Curator's `SimpleDistributedQueue`, `qn-0000000000` with the
  * bytes. A take has an ephemeral znode in `<path>-receipts` for a moment.
  */

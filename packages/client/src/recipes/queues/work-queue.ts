@@ -51,7 +51,14 @@ export interface Work extends AsyncDisposable {
   release(): Promise<void>;
 }
 
-/** The consumer side of all work queues. */
+/**
+ * The consumer side of all work queues. A new item wakes one waiting call of each object. If
+ * another object takes the item first, this one pauses for up to 20 round trips, and at most a
+ * second.
+ *
+ * An item that cannot be decoded fails its `take`, and the error has its bytes as `data`. With a
+ * `lockPath`, it stays locked until that session ends.
+ */
 export abstract class WorkSource {
   /** The parent of the items. */
   readonly path: string;
@@ -164,6 +171,9 @@ export class WorkQueue extends WorkSource {
  * ```ts
  * await new PriorityQueue(zk, '/queues/alerts').put(-10, 'urgent');
  * ```
+ *
+ * An item of higher priority overtakes a backlog at once, or within a second if a worker has
+ * released it.
  *
  * Layout: Curator's `DistributedPriorityQueue`, with nine hexadecimal digits between `queue-` and
  * the sequence number.
