@@ -42,3 +42,23 @@ test('errorOf() keeps an unknown error code', () => {
   assert.equal(error.code, -999);
   assert.equal(error.message, 'Cannot delete /a: code -999');
 });
+
+test('instanceof accepts the errors of another copy of the library, and no others', async () => {
+  const copy = (await import(import.meta.resolve('./errors.js?copy'))) as typeof errors;
+  assert.notEqual(copy.NoNodeError, errors.NoNodeError);
+  const types = [...errors.errorClasses.values(), errors.ProtocolError];
+  const copies = [...copy.errorClasses.values(), copy.ProtocolError];
+  for (const [index, other] of copies.entries()) {
+    const error = new other();
+    const accepting = types.filter((type) => error instanceof type);
+    assert.deepEqual(accepting, [types[index]]);
+    assert.equal(error instanceof errors.ZooKeeperError, other !== copy.ProtocolError);
+  }
+  class OwnError extends copy.NoNodeError {}
+  assert.ok(new OwnError() instanceof OwnError);
+  assert.ok(new OwnError() instanceof errors.NoNodeError);
+  assert.equal(new copy.NoNodeError() instanceof OwnError, false);
+  const others: unknown[] = [null, undefined, 1, 'a', Object.create(null), { constructor: 1 }];
+  for (const value of [...others, new Error('a'), errors.NoNodeError])
+    assert.equal(value instanceof errors.NoNodeError, false);
+});

@@ -1,5 +1,5 @@
 import { ErrorCode, errorTable } from '@meerkat/protocol';
-import { shareClass } from './shared-classes.ts';
+import { hasInstance } from './shared-classes.ts';
 
 /** Details of a `ZooKeeperError` besides its code. */
 export interface ZooKeeperErrorDetails {
@@ -36,10 +36,8 @@ export interface FailedMulti {
  * message.
  */
 export class ZooKeeperError extends Error {
-  static {
-    shareClass(ZooKeeperError, 'ZooKeeperError');
-  }
-
+  static override readonly [Symbol.hasInstance]: (value: unknown) => boolean = hasInstance;
+  protected static readonly meerkatClass: string = 'ZooKeeperError';
   override readonly name: string = 'ZooKeeperError';
   /** ZooKeeper's code, `KeeperException.Code`. */
   readonly code: number;
@@ -67,6 +65,7 @@ export class ZooKeeperError extends Error {
 
 /** SYSTEMERROR (-1): the server failed for a reason without a code. */
 export class SystemError extends ZooKeeperError {
+  protected static override readonly meerkatClass: string = 'SystemError';
   override readonly name: string = 'SystemError';
   constructor(details?: ZooKeeperErrorDetails) {
     super(-1, details);
@@ -75,6 +74,7 @@ export class SystemError extends ZooKeeperError {
 
 /** RUNTIMEINCONSISTENCY (-2): not executed, because another operation of the multi failed. */
 export class RuntimeInconsistencyError extends ZooKeeperError {
+  protected static override readonly meerkatClass: string = 'RuntimeInconsistencyError';
   override readonly name: string = 'RuntimeInconsistencyError';
   constructor(details?: ZooKeeperErrorDetails) {
     super(-2, details);
@@ -83,6 +83,7 @@ export class RuntimeInconsistencyError extends ZooKeeperError {
 
 /** DATAINCONSISTENCY (-3): the data on the server is inconsistent. */
 export class DataInconsistencyError extends ZooKeeperError {
+  protected static override readonly meerkatClass: string = 'DataInconsistencyError';
   override readonly name: string = 'DataInconsistencyError';
   constructor(details?: ZooKeeperErrorDetails) {
     super(-3, details);
@@ -91,6 +92,7 @@ export class DataInconsistencyError extends ZooKeeperError {
 
 /** CONNECTIONLOSS (-4): the connection was lost; the operation may have been executed. */
 export class ConnectionLossError extends ZooKeeperError {
+  protected static override readonly meerkatClass: string = 'ConnectionLossError';
   override readonly name: string = 'ConnectionLossError';
   constructor(details?: ZooKeeperErrorDetails) {
     super(-4, details);
@@ -99,6 +101,7 @@ export class ConnectionLossError extends ZooKeeperError {
 
 /** MARSHALLINGERROR (-5): the request or the reply could not be decoded. */
 export class MarshallingError extends ZooKeeperError {
+  protected static override readonly meerkatClass: string = 'MarshallingError';
   override readonly name: string = 'MarshallingError';
   constructor(details?: ZooKeeperErrorDetails) {
     super(-5, details);
@@ -107,6 +110,7 @@ export class MarshallingError extends ZooKeeperError {
 
 /** UNIMPLEMENTED (-6): the server does not support this operation. */
 export class UnimplementedError extends ZooKeeperError {
+  protected static override readonly meerkatClass: string = 'UnimplementedError';
   override readonly name: string = 'UnimplementedError';
   constructor(details?: ZooKeeperErrorDetails) {
     super(-6, details);
@@ -115,6 +119,7 @@ export class UnimplementedError extends ZooKeeperError {
 
 /** OPERATIONTIMEOUT (-7): the operation took too long. */
 export class OperationTimeoutError extends ZooKeeperError {
+  protected static override readonly meerkatClass: string = 'OperationTimeoutError';
   override readonly name: string = 'OperationTimeoutError';
   constructor(details?: ZooKeeperErrorDetails) {
     super(-7, details);
@@ -123,6 +128,7 @@ export class OperationTimeoutError extends ZooKeeperError {
 
 /** BADARGUMENTS (-8): an argument of the request is not valid. */
 export class BadArgumentsError extends ZooKeeperError {
+  protected static override readonly meerkatClass: string = 'BadArgumentsError';
   override readonly name: string = 'BadArgumentsError';
   constructor(details?: ZooKeeperErrorDetails) {
     super(-8, details);
@@ -131,6 +137,7 @@ export class BadArgumentsError extends ZooKeeperError {
 
 /** UNKNOWNSESSION (-12): the session is not known to this server. */
 export class UnknownSessionError extends ZooKeeperError {
+  protected static override readonly meerkatClass: string = 'UnknownSessionError';
   override readonly name: string = 'UnknownSessionError';
   constructor(details?: ZooKeeperErrorDetails) {
     super(-12, details);
@@ -139,6 +146,7 @@ export class UnknownSessionError extends ZooKeeperError {
 
 /** NEWCONFIGNOQUORUM (-13): no quorum of the new configuration is connected and synchronised. */
 export class NewConfigNoQuorumError extends ZooKeeperError {
+  protected static override readonly meerkatClass: string = 'NewConfigNoQuorumError';
   override readonly name: string = 'NewConfigNoQuorumError';
   constructor(details?: ZooKeeperErrorDetails) {
     super(-13, details);
@@ -147,6 +155,7 @@ export class NewConfigNoQuorumError extends ZooKeeperError {
 
 /** RECONFIGINPROGRESS (-14): another reconfiguration is in progress. */
 export class ReconfigInProgressError extends ZooKeeperError {
+  protected static override readonly meerkatClass: string = 'ReconfigInProgressError';
   override readonly name: string = 'ReconfigInProgressError';
   constructor(details?: ZooKeeperErrorDetails) {
     super(-14, details);
@@ -155,6 +164,7 @@ export class ReconfigInProgressError extends ZooKeeperError {
 
 /** APIERROR (-100): marks the beginning of the errors of operations. */
 export class ApiError extends ZooKeeperError {
+  protected static override readonly meerkatClass: string = 'ApiError';
   override readonly name: string = 'ApiError';
   constructor(details?: ZooKeeperErrorDetails) {
     super(-100, details);
@@ -163,6 +173,7 @@ export class ApiError extends ZooKeeperError {
 
 /** NONODE (-101): the znode does not exist. */
 export class NoNodeError extends ZooKeeperError {
+  protected static override readonly meerkatClass: string = 'NoNodeError';
   override readonly name: string = 'NoNodeError';
   constructor(details?: ZooKeeperErrorDetails) {
     super(-101, details);
@@ -171,6 +182,7 @@ export class NoNodeError extends ZooKeeperError {
 
 /** NOAUTH (-102): the session does not have the required permission. */
 export class NoAuthError extends ZooKeeperError {
+  protected static override readonly meerkatClass: string = 'NoAuthError';
   override readonly name: string = 'NoAuthError';
   constructor(details?: ZooKeeperErrorDetails) {
     super(-102, details);
@@ -179,6 +191,7 @@ export class NoAuthError extends ZooKeeperError {
 
 /** BADVERSION (-103): the znode has another version. */
 export class BadVersionError extends ZooKeeperError {
+  protected static override readonly meerkatClass: string = 'BadVersionError';
   override readonly name: string = 'BadVersionError';
   constructor(details?: ZooKeeperErrorDetails) {
     super(-103, details);
@@ -187,6 +200,7 @@ export class BadVersionError extends ZooKeeperError {
 
 /** NOCHILDRENFOREPHEMERALS (-108): an ephemeral znode may not have children. */
 export class NoChildrenForEphemeralsError extends ZooKeeperError {
+  protected static override readonly meerkatClass: string = 'NoChildrenForEphemeralsError';
   override readonly name: string = 'NoChildrenForEphemeralsError';
   constructor(details?: ZooKeeperErrorDetails) {
     super(-108, details);
@@ -195,6 +209,7 @@ export class NoChildrenForEphemeralsError extends ZooKeeperError {
 
 /** NODEEXISTS (-110): the znode already exists. */
 export class NodeExistsError extends ZooKeeperError {
+  protected static override readonly meerkatClass: string = 'NodeExistsError';
   override readonly name: string = 'NodeExistsError';
   constructor(details?: ZooKeeperErrorDetails) {
     super(-110, details);
@@ -203,6 +218,7 @@ export class NodeExistsError extends ZooKeeperError {
 
 /** NOTEMPTY (-111): the znode has children. */
 export class NotEmptyError extends ZooKeeperError {
+  protected static override readonly meerkatClass: string = 'NotEmptyError';
   override readonly name: string = 'NotEmptyError';
   constructor(details?: ZooKeeperErrorDetails) {
     super(-111, details);
@@ -211,6 +227,7 @@ export class NotEmptyError extends ZooKeeperError {
 
 /** SESSIONEXPIRED (-112): the session has expired. */
 export class SessionExpiredError extends ZooKeeperError {
+  protected static override readonly meerkatClass: string = 'SessionExpiredError';
   override readonly name: string = 'SessionExpiredError';
   constructor(details?: ZooKeeperErrorDetails) {
     super(-112, details);
@@ -219,6 +236,7 @@ export class SessionExpiredError extends ZooKeeperError {
 
 /** INVALIDCALLBACK (-113): the callback is not valid. */
 export class InvalidCallbackError extends ZooKeeperError {
+  protected static override readonly meerkatClass: string = 'InvalidCallbackError';
   override readonly name: string = 'InvalidCallbackError';
   constructor(details?: ZooKeeperErrorDetails) {
     super(-113, details);
@@ -227,6 +245,7 @@ export class InvalidCallbackError extends ZooKeeperError {
 
 /** INVALIDACL (-114): the ACL is not valid. */
 export class InvalidAclError extends ZooKeeperError {
+  protected static override readonly meerkatClass: string = 'InvalidAclError';
   override readonly name: string = 'InvalidAclError';
   constructor(details?: ZooKeeperErrorDetails) {
     super(-114, details);
@@ -235,6 +254,7 @@ export class InvalidAclError extends ZooKeeperError {
 
 /** AUTHFAILED (-115): authentication failed. */
 export class AuthFailedError extends ZooKeeperError {
+  protected static override readonly meerkatClass: string = 'AuthFailedError';
   override readonly name: string = 'AuthFailedError';
   constructor(details?: ZooKeeperErrorDetails) {
     super(-115, details);
@@ -243,6 +263,7 @@ export class AuthFailedError extends ZooKeeperError {
 
 /** SESSIONMOVED (-118): the session has moved to another server. */
 export class SessionMovedError extends ZooKeeperError {
+  protected static override readonly meerkatClass: string = 'SessionMovedError';
   override readonly name: string = 'SessionMovedError';
   constructor(details?: ZooKeeperErrorDetails) {
     super(-118, details);
@@ -251,6 +272,7 @@ export class SessionMovedError extends ZooKeeperError {
 
 /** NOTREADONLY (-119): a read-only server does not accept writes. */
 export class NotReadOnlyError extends ZooKeeperError {
+  protected static override readonly meerkatClass: string = 'NotReadOnlyError';
   override readonly name: string = 'NotReadOnlyError';
   constructor(details?: ZooKeeperErrorDetails) {
     super(-119, details);
@@ -259,6 +281,7 @@ export class NotReadOnlyError extends ZooKeeperError {
 
 /** EPHEMERALONLOCALSESSION (-120): a local session may not own ephemeral znodes. */
 export class EphemeralOnLocalSessionError extends ZooKeeperError {
+  protected static override readonly meerkatClass: string = 'EphemeralOnLocalSessionError';
   override readonly name: string = 'EphemeralOnLocalSessionError';
   constructor(details?: ZooKeeperErrorDetails) {
     super(-120, details);
@@ -267,6 +290,7 @@ export class EphemeralOnLocalSessionError extends ZooKeeperError {
 
 /** NOWATCHER (-121): there is no such watch. */
 export class NoWatcherError extends ZooKeeperError {
+  protected static override readonly meerkatClass: string = 'NoWatcherError';
   override readonly name: string = 'NoWatcherError';
   constructor(details?: ZooKeeperErrorDetails) {
     super(-121, details);
@@ -275,6 +299,7 @@ export class NoWatcherError extends ZooKeeperError {
 
 /** REQUESTTIMEOUT (-122): no reply arrived in time. */
 export class RequestTimeoutError extends ZooKeeperError {
+  protected static override readonly meerkatClass: string = 'RequestTimeoutError';
   override readonly name: string = 'RequestTimeoutError';
   constructor(details?: ZooKeeperErrorDetails) {
     super(-122, details);
@@ -283,6 +308,7 @@ export class RequestTimeoutError extends ZooKeeperError {
 
 /** RECONFIGDISABLED (-123): reconfiguration is disabled. */
 export class ReconfigDisabledError extends ZooKeeperError {
+  protected static override readonly meerkatClass: string = 'ReconfigDisabledError';
   override readonly name: string = 'ReconfigDisabledError';
   constructor(details?: ZooKeeperErrorDetails) {
     super(-123, details);
@@ -291,6 +317,7 @@ export class ReconfigDisabledError extends ZooKeeperError {
 
 /** SESSIONCLOSEDREQUIRESASLAUTH (-124): the session was closed because it had not authenticated. */
 export class SessionClosedRequireSaslAuthError extends ZooKeeperError {
+  protected static override readonly meerkatClass: string = 'SessionClosedRequireSaslAuthError';
   override readonly name: string = 'SessionClosedRequireSaslAuthError';
   constructor(details?: ZooKeeperErrorDetails) {
     super(-124, details);
@@ -299,6 +326,7 @@ export class SessionClosedRequireSaslAuthError extends ZooKeeperError {
 
 /** QUOTAEXCEEDED (-125): the write would exceed a quota, a limit, or the memory of a member. */
 export class QuotaExceededError extends ZooKeeperError {
+  protected static override readonly meerkatClass: string = 'QuotaExceededError';
   override readonly name: string = 'QuotaExceededError';
   constructor(details?: ZooKeeperErrorDetails) {
     super(-125, details);
@@ -307,6 +335,7 @@ export class QuotaExceededError extends ZooKeeperError {
 
 /** THROTTLEDOP (-127): the server is overloaded and dropped the request. */
 export class ThrottledOpError extends ZooKeeperError {
+  protected static override readonly meerkatClass: string = 'ThrottledOpError';
   override readonly name: string = 'ThrottledOpError';
   constructor(details?: ZooKeeperErrorDetails) {
     super(-127, details);
@@ -354,8 +383,6 @@ export const errorClasses: ReadonlyMap<number, ZooKeeperErrorClass> = new Map<
   [-127, ThrottledOpError],
 ]);
 
-for (const [code, type] of errorClasses) shareClass(type, `ZooKeeperError(${code})`);
-
 /**
  * Creates the error of a code: of its own class, or a `ZooKeeperError` when the code is unknown.
  */
@@ -369,10 +396,8 @@ export function errorOf(code: number, details?: ZooKeeperErrorDetails): ZooKeepe
  * dropped. The cause of a `ConnectionLossError`.
  */
 export class ProtocolError extends Error {
-  static {
-    shareClass(ProtocolError, 'ProtocolError');
-  }
-
+  static override readonly [Symbol.hasInstance]: (value: unknown) => boolean = hasInstance;
+  protected static readonly meerkatClass: string = 'ProtocolError';
   override readonly name: string = 'ProtocolError';
 }
 
@@ -381,19 +406,15 @@ export class ProtocolError extends Error {
  * `ConnectionLossError`.
  */
 export class ConnectionTimeoutError extends Error {
-  static {
-    shareClass(ConnectionTimeoutError, 'ConnectionTimeoutError');
-  }
-
+  static override readonly [Symbol.hasInstance]: (value: unknown) => boolean = hasInstance;
+  protected static readonly meerkatClass: string = 'ConnectionTimeoutError';
   override readonly name: string = 'ConnectionTimeoutError';
 }
 
 /** The queue of waiting requests is full, so this one was not sent. Wait for `capacity()`. */
 export class RequestQueueFullError extends Error {
-  static {
-    shareClass(RequestQueueFullError, 'RequestQueueFullError');
-  }
-
+  static override readonly [Symbol.hasInstance]: (value: unknown) => boolean = hasInstance;
+  protected static readonly meerkatClass: string = 'RequestQueueFullError';
   override readonly name: string = 'RequestQueueFullError';
 }
 

@@ -1,5 +1,5 @@
 import { errorText } from '@meerkat/protocol';
-import { shareClass } from '../base/shared-classes.ts';
+import { hasInstance } from '../base/shared-classes.ts';
 import { formatIssues, type StandardIssue, type StandardSchema } from '../base/standard-schema.ts';
 import type { Data } from '../operations/values.ts';
 
@@ -74,10 +74,8 @@ export function checked<Input, Output>(
 
 /** A validator rejected a value. The cause of a `CodecError`. */
 export class ValidationError extends Error {
-  static {
-    shareClass(ValidationError, 'ValidationError');
-  }
-
+  static override readonly [Symbol.hasInstance]: (value: unknown) => boolean = hasInstance;
+  protected static readonly meerkatClass: string = 'ValidationError';
   override readonly name: string = 'ValidationError';
   readonly issues: readonly StandardIssue[];
 
@@ -103,10 +101,8 @@ export interface CodecErrorDetails {
  * be decoded. The client does not put the value into the message, because it may be a secret.
  */
 export class CodecError extends Error {
-  static {
-    shareClass(CodecError, 'CodecError');
-  }
-
+  static override readonly [Symbol.hasInstance]: (value: unknown) => boolean = hasInstance;
+  protected static readonly meerkatClass: string = 'CodecError';
   override readonly name: string = 'CodecError';
   readonly action: 'encode' | 'decode';
   /** The znode. */

@@ -1,4 +1,4 @@
-import { shareClass } from '../../base/shared-classes.ts';
+import { hasInstance } from '../../base/shared-classes.ts';
 
 /**
  * A call reached its `timeoutMs`. Its lock nodes and watches are removed in the background; a write
@@ -6,10 +6,8 @@ import { shareClass } from '../../base/shared-classes.ts';
  * attempt to connect, if that was the reason.
  */
 export class WaitTimeoutError extends Error {
-  static {
-    shareClass(WaitTimeoutError, 'WaitTimeoutError');
-  }
-
+  static override readonly [Symbol.hasInstance]: (value: unknown) => boolean = hasInstance;
+  protected static readonly meerkatClass: string = 'WaitTimeoutError';
   override readonly name: string = 'WaitTimeoutError';
   /** True if an update of an atomic value or of a configuration was sent and may take effect. */
   declare readonly mayHaveHappened?: boolean;
@@ -20,10 +18,8 @@ export class WaitTimeoutError extends Error {
  * the znode. The reason of `Lease.lost`; `cause` has the underlying error, if there is one.
  */
 export class LeaseLostError extends Error {
-  static {
-    shareClass(LeaseLostError, 'LeaseLostError');
-  }
-
+  static override readonly [Symbol.hasInstance]: (value: unknown) => boolean = hasInstance;
+  protected static readonly meerkatClass: string = 'LeaseLostError';
   override readonly name: string = 'LeaseLostError';
 }
 
@@ -34,27 +30,21 @@ export class LeaseLostError extends Error {
  * is not in use.
  */
 export class NumbersUsedUpError extends Error {
-  static {
-    shareClass(NumbersUsedUpError, 'NumbersUsedUpError');
-  }
-
+  static override readonly [Symbol.hasInstance]: (value: unknown) => boolean = hasInstance;
+  protected static readonly meerkatClass: string = 'NumbersUsedUpError';
   override readonly name: string = 'NumbersUsedUpError';
 }
 
 /** No instance of the service is available. */
 export class NoInstanceError extends Error {
-  static {
-    shareClass(NoInstanceError, 'NoInstanceError');
-  }
-
+  static override readonly [Symbol.hasInstance]: (value: unknown) => boolean = hasInstance;
+  protected static readonly meerkatClass: string = 'NoInstanceError';
   override readonly name: string = 'NoInstanceError';
 }
 
 /** Another client has bound the name. */
 export class NameTakenError extends Error {
-  static {
-    shareClass(NameTakenError, 'NameTakenError');
-  }
-
+  static override readonly [Symbol.hasInstance]: (value: unknown) => boolean = hasInstance;
+  protected static readonly meerkatClass: string = 'NameTakenError';
   override readonly name: string = 'NameTakenError';
 }
