@@ -2,30 +2,25 @@ import {
   type Clock,
   memoryLimits,
   type ProcessLimits,
-  type Replica,
   type ReplicaConfig,
   sessionBytesOf,
   type TimerListener,
 } from '@meerkat/engine';
 import { serverLimits } from '../base/limits.ts';
-import type { Log } from '../logging/log.ts';
-import { prepareTrim } from '../runtime/malloc.ts';
-import type { ProcessMemory } from '../runtime/process-memory.ts';
 import type { MemberQuotas } from './member-quotas.ts';
+import { MemoryReclaimer, type ReclaimerParts } from './memory-reclaimer.ts';
 
 /**
  * Gives a replica its quota and its shares, and warns when the data or the memory near their end.
  */
 export class MemoryWatch implements TimerListener {
   readonly #parts: Parts;
+  readonly #reclaimer: MemoryReclaimer;
   #dueMs = 0;
-  #trim: (() => void) | undefined;
-  /** `rowBytesOf` at the last timer, and its greatest since `#forgetDeleted` has acted. */
-  #lastRowBytes = 0;
-  #peakRowBytes = 0;
 
   constructor(parts: Parts) {
     this.#parts = parts;
+    this.#reclaimer = new MemoryReclaimer(parts);
   }
 
   /** Starts the watch, too. */
@@ -37,7 +32,7 @@ export class MemoryWatch implements TimerListener {
     process.measure();
     state.memory.resize(process.limits);
     this.#check();
-    this.#forgetDeleted();
+    this.#reclaimer.snapshotAfterDeletion();
     quotas.update(true);
     const warn = (key: string, share: number, warningShare: number, text: string): void => {
       if (share >= warningShare)
@@ -99,51 +94,16 @@ export class MemoryWatch implements TimerListener {
     const { sharedBytes, aloneBytes } = process.free();
     state.memory.freeBytes = aloneBytes;
     state.memory.socketBytes = process.socketBytes;
-    this.#peakRowBytes = Math.max(this.#peakRowBytes, rowBytesOf(state.tree));
-    // The quota does not count the gaps of deleted values, and a start that replays the log would
-    // get the same gaps again.
-    const isShort = aloneBytes < shortShare * process.limits.memoryBytes;
-    const mayPause = !intake.isServing || state.tree.dataBytes <= compactBytesMax;
-    const hasCollected = process.collectIfDue(sharedBytes, () => {
-      if (isShort && mayPause) state.tree.compactMemory();
-      else state.tree.trimMemory();
-      if (!intake.connections.hasWatchesOfClosed) state.watches.trimMemory();
-    });
-    if (!hasCollected || !isShort) return;
-    this.#trim ??= prepareTrim(false);
-    this.#trim();
-  }
-
-  /**
-   * Takes a snapshot when the deletion of very many znodes has ended. A start from an earlier one
-   * would load them, and keep their rows.
-   */
-  #forgetDeleted(): void {
-    const { replica, process, log } = this.#parts;
-    const rowBytes = rowBytesOf(replica.state.tree);
-    const hasEnded = rowBytes >= this.#lastRowBytes;
-    const isLarge = this.#peakRowBytes - rowBytes > shortShare * process.limits.memoryBytes;
-    this.#lastRowBytes = rowBytes;
-    if (!hasEnded || !isLarge || replica.isWritingSnapshot || !replica.beginSnapshot()) return;
-    this.#peakRowBytes = rowBytes;
-    log.info('taking a snapshot early, so that a start does not load the deleted znodes');
+    this.#reclaimer.collectIfDue(sharedBytes, aloneBytes);
   }
 }
 
-/** The size of the data without names and values. Its memory stays after a deletion. */
-function rowBytesOf(tree: Replica['state']['tree']): number {
-  return tree.dataBytes - tree.memory().slabUsedBytes;
-}
-
-interface Parts {
-  readonly replica: Pick<Replica, 'state' | 'intake' | 'isWritingSnapshot' | 'beginSnapshot'>;
-  readonly process: ProcessMemory;
+interface Parts extends ReclaimerParts {
   readonly quotas: MemberQuotas;
   readonly clock: Clock;
-  readonly log: Log;
 }
 
-const { intervalMs, busyIntervalMs, shortShare, compactBytesMax } = serverLimits.memory;
+const { intervalMs, busyIntervalMs } = serverLimits.memory;
 const levels = serverLimits.usageLevels;
 
 /** Returns a configuration whose queues of transactions suit a small memory. */
