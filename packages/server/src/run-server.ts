@@ -25,12 +25,8 @@ import { type Log, silentLog } from './logging/log.ts';
 import { sourceTrace } from './logging/source-trace.ts';
 import { withDiskAdvice } from './messages/disk-advice.ts';
 import type { RunningServer } from './running-server.ts';
-import {
-  allowCollections,
-  raiseHeapGrowth,
-  raiseInliningBudget,
-  resetInliningBudget,
-} from './runtime/v8-flags.ts';
+import { inlineUntilCrowded } from './runtime/inlining-budget.ts';
+import { allowCollections, raiseHeapGrowth } from './runtime/v8-flags.ts';
 import { startServer } from './start-server.ts';
 
 /**
@@ -93,16 +89,15 @@ export async function runServer(
       const server = await startServer(config, log, backups, { launcher, isStoreNew });
       // After the start, because a changed flag invalidates the code cache of Node's modules.
       raiseHeapGrowth();
-      const inlining = inlineUntilCrowded(server, config);
+      const endInlining = inlineUntilCrowded(server.replica.state.sessions, config.listener);
       announce(server, config, format, log, options.commandName);
       void announceConsole(server, config, format, log);
       const cause = await Promise.race([signal, server.failed, server.restored]);
-      clearInterval(inlining);
+      endInlining();
       if (typeof cause === 'number') return cause;
       if (cause !== 'restored' && cause !== 'storeIsNew')
         return await stop(server, cause, log, () => deadline?.refresh());
       isStoreNew = cause === 'storeIsNew';
-      if (inlining !== undefined) resetInliningBudget();
       await server.close();
     }
   } catch (error) {
@@ -117,26 +112,6 @@ export async function runServer(
     clearTimeout(deadline);
     log.flush();
   }
-}
-
-/**
- * Raises V8's inlining budget until the server has many sessions, unless it has TLS. A fault makes
- * V8 compile again, and the clients that reconnect then need the processor more than it does.
- */
-function inlineUntilCrowded(
-  { replica }: RunningServer,
-  { listener }: ServerConfig,
-): NodeJS.Timeout | undefined {
-  const { sessionsMin, checkMs } = serverLimits.crowd;
-  const isCrowded = (): boolean => replica.state.sessions.count >= sessionsMin;
-  if (listener.secure !== null || listener.portUnification || isCrowded()) return undefined;
-  raiseInliningBudget();
-  const timer = setInterval(() => {
-    if (!isCrowded()) return;
-    resetInliningBudget();
-    clearInterval(timer);
-  }, checkMs);
-  return timer.unref();
 }
 
 /** @param extendDeadline begins the time limit of the stop again */

@@ -9,28 +9,6 @@ import { runInNewContext } from 'node:vm';
 import { getEnvironmentData, setEnvironmentData } from 'node:worker_threads';
 
 /**
- * Raises V8's inlining budget. A request runs through about fifty short functions; the default
- * budget covers only half of them, and calling the others costs more than their bodies. It
- * triples the work of compiling. Call this before the first request.
- */
-export function raiseInliningBudget(): void {
-  for (const { name, raised } of inliningFlags) setFlagsFromString(`${name}=${raised}`);
-}
-
-/** Undoes `raiseInliningBudget` for the code that is compiled from now on. */
-export function resetInliningBudget(): void {
-  for (const { name, usual } of inliningFlags) setFlagsFromString(`${name}=${usual}`);
-}
-
-/** Values in bytes of bytecode. */
-const inliningFlags = [
-  // Total inlined into one function.
-  { name: '--max-inlined-bytecode-size-cumulative', usual: 920, raised: 5000 },
-  // Functions up to this size are always inlined.
-  { name: '--max-inlined-bytecode-size-small', usual: 27, raised: 60 },
-] as const;
-
-/**
  * Lets the heap grow to four times its live size between full collections, which is V8's own
  * maximum. The tree is outside the heap, so V8 would choose its smallest step of 8 MB. It counts
  * buffers towards that step, so snapshots and long replies would cause a collection each second.
