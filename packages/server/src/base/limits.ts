@@ -220,6 +220,8 @@ export interface ServerLimits {
   };
   /** The sessions from which V8 has its usual inlining budget, and the interval of that check. */
   readonly crowd: { readonly sessionsMin: number; readonly checkMs: number };
+  /** Time for `stat` to tell the size of the blocks of a file system, ms. */
+  readonly blockSizeTimeoutMs: number;
   /** Time per turn of the event loop for long answers to four-letter words, ms. */
   readonly wordSliceMs: number;
   /** Approximate number of characters of such an answer that are written at a time. */
@@ -465,6 +467,7 @@ export const serverLimits: ServerLimits = {
     timeoutsMs: { least: 4000, usual: 10_000, most: 40_000 },
   },
   crowd: { sessionsMin: 1000, checkMs: 1000 },
+  blockSizeTimeoutMs: 1000,
   wordSliceMs: 2,
   wordPieceCharacters: 16 * 1024,
   stopTimeoutMs: 10_000,

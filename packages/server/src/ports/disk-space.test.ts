@@ -1,4 +1,5 @@
 import assert from 'node:assert/strict';
+import { statfsSync } from 'node:fs';
 import { test } from 'node:test';
 import { diskSpaceOf } from './disk-space.ts';
 
@@ -17,4 +18,16 @@ test('blocks have the size of a transfer if Node.js does not tell that of a frag
     diskSpaceOf('/', () => ({ ...counts, bsize: 4096 })),
     space,
   );
+});
+
+const onLinux = { skip: process.platform !== 'linux' };
+
+test('a size of a transfer as on virtiofs does not multiply the space', onLinux, () => {
+  const { freeBytes } = diskSpaceOf('/proc', () => ({ ...counts, bsize: 1 << 20 }));
+  assert.equal(freeBytes, counts.bavail * statfsSync('/proc').bsize);
+});
+
+test('blocks have the size of a transfer if stat fails', () => {
+  const { freeBytes } = diskSpaceOf('/no/directory', () => ({ ...counts, bsize: 1 << 20 }));
+  assert.equal(freeBytes, counts.bavail << 20);
 });
