@@ -470,7 +470,7 @@ export class Server implements RunningServer {
         ...this.#view.syncProgress(),
         ...this.#backup.notes(),
         ...certificateNotes(
-          this.#security,
+          { ...this.#security, httpTls: this.#admin?.tlsEndpoints ?? [] },
           this.#config.memberSecurity.sslQuorum,
           this.#network.connections.values(),
         ),

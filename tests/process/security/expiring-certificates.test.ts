@@ -1,12 +1,12 @@
 import assert from 'node:assert/strict';
-import { readFileSync } from 'node:fs';
+import { copyFileSync, readFileSync, writeFileSync } from 'node:fs';
 import type { TestContext } from 'node:test';
 import type { Cluster, ClusterMember } from '@meerkat/api';
 import { Ensemble } from '../../harness/ensemble.ts';
 import { runMeerkat } from '../../harness/meerkat.ts';
 import { peerTest } from '../../harness/peers.ts';
 import { freePort } from '../../harness/ports.ts';
-import { adminKeys } from '../../support/admin/admin-servers.ts';
+import { adminKeys, startAdminEnsemble } from '../../support/admin/admin-servers.ts';
 import { untilCluster, untilStopAnswer } from '../../support/admin/cluster-answers.ts';
 import { request } from '../../support/admin/http.ts';
 import { getApi } from '../../support/admin/session-api.ts';
@@ -233,6 +233,22 @@ for (const reloads of [true, false]) {
     },
   );
 }
+
+peerTest('the key store of the admin port counts like the others', ['openssl'], async (t) => {
+  const authority = new TestAuthority();
+  const stores = authority.issue('admin', soon()).settings('ssl.quorum.');
+  const { urlOf } = await startAdminEnsemble(t, {
+    config: { ...stores, 'admin.portUnification': 'true', 'security.reloadIntervalMs': 20 },
+  });
+  await untilCluster(urlOf(2), (cluster) => dueIn(cluster).includes('warning member CN=admin'));
+  await untilStopAnswer(urlOf(1), /^200/);
+  const path = stores['ssl.quorum.keyStore.location'] ?? assert.fail();
+  writeFileSync(path, 'damaged');
+  await untilStopAnswer(urlOf(1), /^409 .* TLS files of .* are damaged/);
+  copyFileSync(authority.issue('admin').keyStore(), path);
+  await untilStopAnswer(urlOf(1), /^200/);
+  await untilCluster(urlOf(2), (cluster) => dueIn(cluster).length === 0);
+});
 
 peerTest('expired certificates forbid a handover while a voter is down', ['openssl'], async (t) => {
   const { ensemble, urlOf, install } = await startEnsemble(t, true);

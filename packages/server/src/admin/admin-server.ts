@@ -21,6 +21,8 @@ export class AdminServer {
   readonly monitor: Monitor;
   /** Resolves with the URL of the console when its port is open; with null if it has none. */
   url: Promise<string | null> = Promise.resolve(null);
+  /** Those of the ports with HTTPS, after the start. */
+  readonly tlsEndpoints: TlsEndpoint[] = [];
   readonly #context: AdminContext;
   readonly #answers: RouteAnswers;
   readonly #stateListeners: (() => void)[] = [];
@@ -71,6 +73,7 @@ export class AdminServer {
       if (tls === null) continue;
       const { prefix } = tls.settings;
       const endpoint = await TlsEndpoint.load(tls.settings, security);
+      this.tlsEndpoints.push(endpoint);
       endpoint.onReload = (files) => this.#context.notify('tlsReloaded', { prefix, files });
     }
     this.#heartbeat = setInterval(() => {

@@ -15,7 +15,7 @@ export interface CertificateReport {
   readonly linksUntilMs: number | null;
   /** The same after a restart, which reads the stores again. */
   readonly rejoinsUntilMs: number | null;
-  /** Whether a restart would meet files, for clients or for members, that it cannot use. */
+  /** Whether a restart would meet files, for any of its ports, that it cannot use. */
   readonly hasUnusableFiles: boolean;
   /** The id and the end for members that it has refused as expired. They cannot report that. */
   readonly refused: readonly (readonly [number, number])[];
@@ -37,6 +37,8 @@ export interface UserCertificate extends Expiry {
 /** The parts of a server that have certificates. */
 export interface CertificateSources {
   readonly clientTls: TlsEndpoint | null;
+  /** Those of the admin port and the port for Prometheus. */
+  readonly httpTls: readonly TlsEndpoint[];
   readonly members: Pick<MemberSecurity, 'tls' | 'expiredMembers'> | null;
 }
 
@@ -46,20 +48,21 @@ export interface CertificateSources {
  * @param sslQuorum without it, the member dials the others without TLS
  */
 export function certificateNotes(
-  { clientTls, members }: CertificateSources,
+  { clientTls, httpTls, members }: CertificateSources,
   sslQuorum: boolean,
   connections: Iterable<Connection>,
 ): [string, string][] {
   const memberTls = members?.tls ?? null;
-  if (clientTls === null && memberTls === null) return [];
+  const endpoints = [clientTls, memberTls, ...httpTls].filter((each) => each !== null);
+  if (endpoints.length === 0) return [];
   const links = sslQuorum ? memberTls?.acceptedUntilMs : undefined;
   // JSON has null in place of an infinite time.
   const report: CertificateReport = {
-    own: [...ownCertificates(clientTls, true), ...ownCertificates(memberTls, sslQuorum)],
+    own: endpoints.flatMap((each) => ownCertificates(each, each !== memberTls || sslQuorum)),
     users: clientTls === null ? [] : urgentUsers(connections, Date.now()),
     linksUntilMs: links?.inUse ?? null,
     rejoinsUntilMs: links?.stored ?? null,
-    hasUnusableFiles: [clientTls, memberTls].some((each) => each?.hasUnusableFiles),
+    hasUnusableFiles: endpoints.some((each) => each.hasUnusableFiles),
     refused: [...(members?.expiredMembers ?? [])],
   };
   return [[noteName, JSON.stringify(report)]];
@@ -93,8 +96,8 @@ export function byUrgency(a: Expiry, b: Expiry): number {
   return Number(a.dueMs === null) - Number(b.dueMs === null) || a.endMs - b.endMs;
 }
 
-function ownCertificates(endpoint: TlsEndpoint | null, isNeeded: boolean): OwnCertificate[] {
-  return (endpoint?.context.lifetimes ?? []).map((lifetime) => ({
+function ownCertificates(endpoint: TlsEndpoint, isNeeded: boolean): OwnCertificate[] {
+  return endpoint.context.lifetimes.map((lifetime) => ({
     subject: shortened(lifetime.subject),
     isAuthority: lifetime.isAuthority,
     isEnforced: lifetime.isEnforced && isNeeded,
