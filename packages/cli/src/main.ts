@@ -1,21 +1,13 @@
 // Entry point of the `meerkat` command. `meerkat server` without options skips the command-line
 // parser, so that the server starts faster.
+import { followParent, ignoreSignals } from './base/daemon.ts';
 import { yieldMemory } from './base/yield-memory.ts';
 import { startServer } from './commands/server/start-server.ts';
 
-// npx puts a shell between itself and this process. A signal to npx ends that shell and goes no
-// further, so the end of the shell is taken for the signal.
-if (process.env.npm_lifecycle_event === 'npx') {
-  const shell = process.ppid;
-  const watch = setInterval(() => {
-    if (process.ppid === shell) return;
-    clearInterval(watch);
-    process.kill(process.pid, 'SIGTERM');
-  }, 100);
-  watch.unref();
-}
-
 const [command, ...args] = process.argv.slice(2);
+if (/^(server|ensemble|backup (run|supervised|drill))( |$)/.test(`${command} ${args[0]}`))
+  ignoreSignals();
+followParent();
 if (command === 'server' && args.every((arg) => !arg.startsWith('-'))) {
   await startServer(args);
 }

@@ -46,6 +46,8 @@ export interface RunServerOptions {
    * `backup.store` starts no archiver.
    */
   readonly launcher?: readonly string[];
+  /** The signals that are only logged. */
+  readonly ignoredSignals?: readonly NodeJS.Signals[];
 }
 
 /**
@@ -75,6 +77,7 @@ export async function runServer(
     log = createLog({ format, level: options.logLevel ?? (isQuiet ? 'warn' : 'info') });
     for (const { level, message } of notices) log[level](message);
     onUnsyncableDirectory((warning) => log.warn(warning));
+    logSignals(options.ignoredSignals ?? [], log);
     const signal = stopSignal();
     // A disk that hangs, or a backup store that the start awaits, must not prevent the exit. The
     // log is consistent at any time. While the files are loaded, no signal is handled.
@@ -140,6 +143,11 @@ function readConfiguration(args: readonly string[], defaults?: Defaults): Loaded
   return args.length === 1
     ? readConfigurationFile(path, process.env, defaults)
     : readConfigurationArguments(args, process.env, defaults);
+}
+
+function logSignals(signals: readonly NodeJS.Signals[], log: Log): void {
+  for (const signal of signals)
+    process.on(signal, () => log.warn(`${signal} is ignored; SIGTERM stops the server`));
 }
 
 /** Resolves with the first signal to stop; a second one exits immediately. */

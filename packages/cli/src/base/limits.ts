@@ -1,5 +1,7 @@
 /** The limits of the commands. */
 export const cliLimits = {
+  /** Time after SIGHUP in which the end of npx is taken for a part of the same hang-up, ms. */
+  hangUpMs: 2000,
   /** The newest logs, from which the doctor computes rates. */
   recentLogsMax: 2,
   /** Time after which a restore takes a silent member for stopped. */

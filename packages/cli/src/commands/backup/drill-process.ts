@@ -2,6 +2,7 @@ import { memoryLimits } from '@meerkat/engine';
 import { errorText } from '@meerkat/protocol';
 import { type ArchiverJob, spawnOwnExecutable } from '@meerkat/server/members';
 import { SecondTree } from '@meerkat/server/offline';
+import { endsWithParent } from '../../base/daemon.ts';
 import { launcherArguments } from '../../base/invocation.ts';
 import { archiverLimits } from '../../base/limits.ts';
 import { yieldMemory } from '../../base/yield-memory.ts';
@@ -17,8 +18,7 @@ export function runDrillProcess(job: ArchiverJob, signal: AbortSignal): Promise<
   const args = ['backup', 'drill', '--store', job.store, ...member];
   return new Promise<string | null>((resolve, reject) => {
     const child = spawnOwnExecutable([...launcherArguments, ...args], {
-      // The variable of npx makes the drill exit with its parent.
-      env: { ...process.env, MEERKAT_KEY_FILE: job.keyFile ?? '', npm_lifecycle_event: 'npx' },
+      env: { ...process.env, MEERKAT_KEY_FILE: job.keyFile ?? '', ...endsWithParent },
       stdio: ['ignore', 'ignore', 'pipe'],
       timeout: archiverLimits.drillMsMax,
       killSignal: 'SIGKILL',

@@ -5,8 +5,9 @@ import { requireIdentity } from '@meerkat/archive/member-files';
 import { openWatchedStore } from '@meerkat/archive/node';
 import { formatZxid } from '@meerkat/protocol';
 import { completeCommands } from '../../base/command-line.ts';
+import { ignoredSignals } from '../../base/daemon.ts';
 import { archiverLimits } from '../../base/limits.ts';
-import { printJson, printLine } from '../../base/run-operation.ts';
+import { printJson, printLine, printNote } from '../../base/run-operation.ts';
 import { utcText } from '../../base/time-text.ts';
 import { LocalMember, lowerPriority } from '../../past/backup/local-member.ts';
 import { openIndexer } from '../../past/open-indexes.ts';
@@ -31,6 +32,8 @@ export interface RunOptions {
  *   when the history has forked
  */
 export async function runArchiver(place: string, options: RunOptions): Promise<void> {
+  for (const signal of ignoredSignals)
+    process.on(signal, () => printNote(`${signal} is ignored; SIGTERM stops the archiver`));
   const local = new LocalMember(place);
   const { dataDir } = local;
   const archiver = await createArchiver(local, options);

@@ -1,5 +1,6 @@
 import { type ChildProcess, spawn } from 'node:child_process';
 import { createInterface } from 'node:readline';
+import { endsWithParent } from '../../base/daemon.ts';
 import { launcherArguments } from '../../base/invocation.ts';
 import type { MemberPlan } from './ensemble-plan.ts';
 
@@ -53,10 +54,9 @@ export class MemberProcess {
     this.#startedMs = performance.now();
     const args = [...launcherArguments, 'server', '--log-format', 'pretty', '--log-level', 'info'];
     const child = spawn(process.execPath, [...args, this.#plan.configurationPath], {
-      // In a process group of its own, so that Ctrl-C reaches only this process. The variable of
-      // npx makes the member exit with its parent.
+      // In a process group of its own, so that Ctrl-C reaches only this process.
       detached: true,
-      env: { ...process.env, npm_lifecycle_event: 'npx' },
+      env: { ...process.env, ...endsWithParent },
       stdio: ['ignore', 'pipe', 'pipe'],
     });
     for (const stream of [child.stdout, child.stderr]) {

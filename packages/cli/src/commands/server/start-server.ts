@@ -1,4 +1,5 @@
 import type { RunServerOptions } from '@meerkat/server';
+import { ignoredSignals } from '../../base/daemon.ts';
 import { commandName, launcherArguments } from '../../base/invocation.ts';
 
 /** Runs `meerkat server`, and ends the process with its exit code. */
@@ -13,5 +14,6 @@ export async function startServer(args: string[], options: RunServerOptions = {}
       process.exit(2);
     }
   }
-  process.exit(await runServer(args, { ...options, commandName, launcher: launcherArguments }));
+  const launcher = launcherArguments;
+  process.exit(await runServer(args, { ...options, commandName, launcher, ignoredSignals }));
 }
