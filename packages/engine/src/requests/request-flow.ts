@@ -1,4 +1,4 @@
-import { assert, type FrameReceiver, OpCode } from '@meerkat/protocol';
+import { assert, type FrameReceiver, formatLong, OpCode } from '@meerkat/protocol';
 import type { Network } from '../base/ports.ts';
 import { Backlog } from '../connections/backlog.ts';
 import { Backpressure } from '../connections/backpressure.ts';
@@ -175,7 +175,8 @@ export class RequestFlow implements FrameReceiver {
       this.#dispatcher.keep(connection, request);
     } else if (this.#isTooLarge(end - start)) {
       this.#host.counters.largeRequestsRejected++;
-      this.#host.refuse(connection, 'large-request', `a request of ${end - start} bytes`);
+      const detail = `a request of ${end - start} bytes does not fit into largeRequestMaxBytes`;
+      this.#host.refuse(connection, 'large-request', detail);
     } else if (this.#throttle.mustWait(this.#dispatcher.inProcess)) {
       this.#host.counters.throttleWaits++;
       this.#touchBeforeWait(connection);
@@ -187,7 +188,11 @@ export class RequestFlow implements FrameReceiver {
   }
 
   onBadLength(length: number): void {
-    this.#host.refuse(this.#connection(), 'frame-length', badLengthText(length));
+    const connection = this.#connection();
+    const { session } = connection;
+    const id = session === null ? null : formatLong(session.idHi, session.idLo);
+    const detail = badLengthText(length, this.#state.limits.frameBytesMax, id);
+    this.#host.refuse(connection, 'frame-length', detail);
   }
 
   #limitUnfinished(connection: ClientConnection): void {

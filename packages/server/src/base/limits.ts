@@ -170,6 +170,8 @@ export interface ServerLimits {
   readonly preferredPeersMax: number;
   /** Number of server ids that have their own rate limit for warnings. Others share one. */
   readonly warnedPeersMax: number;
+  /** Number of addresses that have their own rate limit for a kind of warning. */
+  readonly warnedAddressesMax: number;
   /** Number of known addresses of members. */
   readonly knownPeerAddressesMax: number;
   /** Time for opening an inquiry to another member, with TLS and SASL, ms. */
@@ -441,6 +443,7 @@ export const serverLimits: ServerLimits = {
   pendingPeersMax: 100,
   preferredPeersMax: 8,
   warnedPeersMax: 256,
+  warnedAddressesMax: 16,
   knownPeerAddressesMax: 1000,
   inquiryDialMs: 2000,
   inquiryReplyMs: 1000,

@@ -1,5 +1,6 @@
 import assert from 'node:assert/strict';
 import test from 'node:test';
+import { serverLimits } from '../base/limits.ts';
 import { createLog } from './create-log.ts';
 import { prettyLine } from './pretty-line.ts';
 
@@ -39,6 +40,31 @@ test('warnRateLimited() logs the first warning of a kind and counts the others f
       ['a client sent garbage', 0, undefined],
       ['something else', undefined, undefined],
       ['a client sent garbage', undefined, 999],
+    ],
+  );
+});
+
+test('warnRateLimited() lets no address hide another, and limits the lines of many addresses', () => {
+  const lines: { address: string; alsoSinceLast?: number }[] = [];
+  let nowMs = 0;
+  const write = (line: string): number => lines.push(JSON.parse(line) as (typeof lines)[0]);
+  const log = createLog({ format: 'json', level: 'warn', write, monotonicMs: () => nowMs });
+  const warn = (address: string): void => log.warnRateLimited('limit', 'refused', { address });
+  for (const address of ['a', 'a', 'b', 'a']) warn(address);
+  assert.deepEqual(
+    lines.map(({ address }) => address),
+    ['a', 'b'],
+  );
+  for (let i = 0; i < 1000; i++) warn(`10.0.0.${i}`);
+  assert.equal(lines.length, serverLimits.warnedAddressesMax + 1);
+  nowMs = 60_000;
+  lines.length = 0;
+  for (const address of ['c', 'd']) warn(address);
+  assert.deepEqual(
+    lines.map(({ address, alsoSinceLast }) => [address, alsoSinceLast]),
+    [
+      ['c', 2],
+      ['d', undefined],
     ],
   );
 });

@@ -3,6 +3,7 @@ import { serverLimits } from '../base/limits.ts';
 import type { Log, LogFields } from './log.ts';
 import { LogOutput } from './log-output.ts';
 import { prettyLine } from './pretty-line.ts';
+import { RepeatedWarnings } from './repeated-warnings.ts';
 
 /** The format of log lines: JSON objects, or text for a terminal. */
 export type LogFormat = 'json' | 'pretty';
@@ -23,7 +24,12 @@ export interface LogOptions {
 /** Creates a log. */
 export function createLog(options: LogOptions): Log {
   const { format, level, write, monotonicMs = () => performance.now() } = options;
-  const out = write === undefined ? standardOutput() : null;
+  const onResumed = (lines: number, reason: string): void =>
+    logger.error(
+      { lines, reason },
+      'lines are missing in this log, because it could not be written',
+    );
+  const out = write === undefined ? standardOutput(onResumed) : null;
   const sink: DestinationStream = out ?? { write: write ?? (() => {}) };
   const stream =
     format === 'json' ? sink : { write: (line: string) => sink.write(prettyLine(line)) };
@@ -32,12 +38,13 @@ export function createLog(options: LogOptions): Log {
 }
 
 /** Replaces pino's destination, whose flush never returns when the reader of the pipe hangs. */
-function standardOutput(): LogOutput {
+function standardOutput(onResumed: (lines: number, reason: string) => void): LogOutput {
   const { logBufferBytesMax: logWaitingBytesMax, logFlushTimeoutMs: logFlushMs } = serverLimits;
   const out = new LogOutput({
     fd: 1,
     bufferBytesMax: logWaitingBytesMax,
     flushTimeoutMs: logFlushMs,
+    onResumed,
   });
   process.once('exit', () => out.flush());
   return out;
@@ -47,8 +54,7 @@ class PinoLog implements Log {
   readonly #logger: Logger;
   readonly #monotonicMs: () => number;
   readonly #flush: () => void;
-  /** The time of the last line of each kind, and the number of those that were skipped since. */
-  readonly #warnings = new Map<string, { loggedMs: number; skipped: number }>();
+  readonly #repeats = new RepeatedWarnings();
 
   constructor(logger: Logger, monotonicMs: () => number, flush: () => void) {
     this.#logger = logger;
@@ -77,14 +83,9 @@ class PinoLog implements Log {
   }
 
   warnRateLimited(kind: string, message: string, fields: LogFields = {}): void {
-    const nowMs = this.#monotonicMs();
-    const last = this.#warnings.get(kind);
-    if (last !== undefined && nowMs - last.loggedMs < serverLimits.warningIntervalMs) {
-      last.skipped += 1;
-      return;
-    }
-    const skipped = last?.skipped ?? 0;
-    this.#warnings.set(kind, { loggedMs: nowMs, skipped: 0 });
+    const address = typeof fields.address === 'string' ? fields.address : '';
+    const skipped = this.#repeats.admit(kind, address, this.#monotonicMs());
+    if (skipped === null) return;
     this.#logger.warn(skipped > 0 ? { ...fields, alsoSinceLast: skipped } : fields, message);
   }
 

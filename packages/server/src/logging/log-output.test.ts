@@ -19,17 +19,17 @@ test('lines are written in order, and flush() writes all of them', async (t) => 
   await until(() => readFileSync(path, 'utf8') === 'one\ntwo\nthree\n');
 });
 
-test('flush() does not block when the reader has exited, and later lines are discarded', (t) => {
+test('flush() does not block when the reader has exited, and the next reader gets later lines', (t) => {
   const path = pipe(t);
   const reader = openSync(path, constants.O_RDONLY | constants.O_NONBLOCK);
   const out = new LogOutput({ ...limits, fd: openSync(path, 'w') });
   closeSync(reader);
   out.write('not read\n');
   out.flush();
-  assertDiscards(out, path);
+  assertResumes(out, path);
 });
 
-test('later lines are discarded after a background write has failed', async (t) => {
+test('the output resumes after a background write has failed', async (t) => {
   const path = pipe(t);
   const reader = openSync(path, constants.O_RDONLY | constants.O_NONBLOCK);
   const out = new LogOutput({ ...limits, fd: openSync(path, 'w') });
@@ -37,7 +37,7 @@ test('later lines are discarded after a background write has failed', async (t) 
   out.write('not read\n');
   await new Promise((resolve) => setImmediate(resolve));
   await until(() => !process.getActiveResourcesInfo().includes('FSReqCallback'));
-  assertDiscards(out, path);
+  assertResumes(out, path);
 });
 
 test('flush() does not block when the reader hangs, and the reader gets the first lines', (t) => {
@@ -59,13 +59,41 @@ test('lines beyond the size of the buffer are dropped', (t) => {
   assert.equal(readFileSync(path, 'utf8'), 'one\ntwo\n');
 });
 
-/** Asserts that a new reader of the pipe gets nothing. */
-function assertDiscards(out: LogOutput, path: string): void {
+test('the output ends a line that an error has cut, and reports the dropped lines once', (t) => {
+  const path = pipe(t);
+  const reports: [number, string][] = [];
+  const first = openSync(path, constants.O_RDONLY | constants.O_NONBLOCK);
+  const fd = openSync(path, constants.O_WRONLY | constants.O_NONBLOCK);
+  const out = new LogOutput({ ...limits, fd, onResumed: (...report) => reports.push(report) });
+  // The pipe takes only a part of this line.
+  out.write(`${'x'.repeat(500_000)}\n`);
+  out.flush();
+  closeSync(first);
+  out.write('one\ntwo\n');
+  out.flush();
+  const reader = openSync(path, constants.O_RDONLY | constants.O_NONBLOCK);
+  assert.match(readAll(reader), /^x+$/);
+  for (const line of ['three\n', 'four\n']) {
+    out.write(line);
+    out.flush();
+  }
+  assert.equal(readAll(reader), '\nthree\nfour\n');
+  assert.deepEqual(reports, [[2, 'broken pipe (EPIPE)']]);
+  for (const each of [reader, fd]) closeSync(each);
+});
+
+/** Asserts that a new reader of the pipe gets only the lines from now on. */
+function assertResumes(out: LogOutput, path: string): void {
   const reader = openSync(path, constants.O_RDONLY | constants.O_NONBLOCK);
   out.write('later\n');
   out.flush();
-  assert.throws(() => readSync(reader, Buffer.alloc(64)), { code: 'EAGAIN' });
+  assert.equal(readAll(reader), 'later\n');
   closeSync(reader);
+}
+
+function readAll(reader: number): string {
+  const read = Buffer.alloc(1024 * 1024);
+  return read.toString('utf8', 0, readSync(reader, read));
 }
 
 function pipe(t: TestContext): string {

@@ -3,6 +3,7 @@
  * is slow, hangs or has exited. Lines beyond the size of the buffer are dropped.
  */
 import { write, writeSync } from 'node:fs';
+import { systemErrorText } from '../base/system-error-text.ts';
 
 /** Options of an output. */
 export interface LogOutputOptions {
@@ -11,9 +12,11 @@ export interface LogOutputOptions {
   readonly bufferBytesMax: number;
   /** Time limit for `flush`, ms. */
   readonly flushTimeoutMs: number;
+  /** Called after the first write that follows dropped lines. */
+  readonly onResumed?: (droppedLines: number, reason: string) => void;
 }
 
-/** Writes lines in the background. After an error, such as a closed pipe, it discards them. */
+/** Writes lines in the background. An error, as of a full disk, drops only those of one write. */
 export class LogOutput {
   readonly #options: LogOutputOptions;
   #buffered: Buffer[] = [];
@@ -22,7 +25,9 @@ export class LogOutput {
   #inFlight: Buffer | null = null;
   #inFlightSinceMs = 0;
   #isScheduled = false;
-  #hasFailed = false;
+  /** Whether the last written byte is not the end of a line. */
+  #isInLine = false;
+  #dropped: { readonly lines: number; readonly reason: string } | null = null;
 
   constructor(options: LogOutputOptions) {
     this.#options = options;
@@ -30,9 +35,9 @@ export class LogOutput {
 
   /** Buffers whole lines. */
   write(lines: string): void {
-    if (this.#hasFailed) return;
     const bytes = Buffer.from(lines);
-    if (this.#bufferedBytes + bytes.length > this.#options.bufferBytesMax) return;
+    if (this.#bufferedBytes + bytes.length > this.#options.bufferBytesMax)
+      return this.#drop(bytes, 'its reader was too slow');
     this.#buffered.push(bytes);
     this.#bufferedBytes += bytes.length;
     this.#schedule();
@@ -44,14 +49,16 @@ export class LogOutput {
     const beganMs = performance.now();
     // If the current write hangs, another one would hang, too.
     if (this.#inFlight !== null && beganMs - this.#inFlightSinceMs > flushMs) return;
-    let bytes = this.#takeBuffered();
-    while (bytes.length > 0 && !this.#hasFailed) {
+    for (let bytes = this.#takeBuffered(); bytes.length > 0; ) {
       try {
-        bytes = bytes.subarray(writeSync(fd, bytes));
+        bytes = this.#restOf(bytes, writeSync(fd, bytes));
+        if (bytes.length > 0) continue;
+        this.#reportDropped();
+        bytes = this.#takeBuffered();
       } catch (error) {
-        if (!isFull(error)) this.#fail();
-        else if (performance.now() - beganMs > flushMs) return;
-        else Atomics.wait(new Int32Array(new SharedArrayBuffer(4)), 0, 0, pauseMs);
+        if (!isFull(error)) return this.#drop(bytes, systemErrorText(error));
+        if (performance.now() - beganMs > flushMs) return;
+        Atomics.wait(new Int32Array(new SharedArrayBuffer(4)), 0, 0, pauseMs);
       }
     }
   }
@@ -73,33 +80,46 @@ export class LogOutput {
 
   #writeAll(bytes: Buffer): void {
     write(this.#options.fd, bytes, (error, written) => {
-      if (error !== null && !isFull(error)) {
-        this.#fail();
+      if (error !== null && isFull(error)) {
+        setTimeout(() => this.#writeAll(bytes), pauseMs).unref();
         return;
       }
-      const rest = error === null ? bytes.subarray(written) : bytes;
-      if (rest.length > 0) {
-        const again = (): void => this.#writeAll(rest);
-        if (error === null) again();
-        else setTimeout(again, pauseMs).unref();
-        return;
-      }
+      if (error === null) {
+        const rest = this.#restOf(bytes, written);
+        if (rest.length > 0) return this.#writeAll(rest);
+        this.#reportDropped();
+      } else this.#drop(bytes, systemErrorText(error));
       this.#inFlight = null;
       this.#schedule();
     });
   }
 
+  #restOf(bytes: Buffer, written: number): Buffer {
+    if (written > 0) this.#isInLine = bytes[written - 1] !== lineFeed;
+    return bytes.subarray(written);
+  }
+
+  /** Begins with the end of a line that an error has cut. */
   #takeBuffered(): Buffer {
+    if (this.#isInLine && this.#inFlight === null && this.#bufferedBytes > 0)
+      this.#buffered.unshift(Buffer.of(lineFeed));
     const bytes = Buffer.concat(this.#buffered);
     this.#buffered = [];
     this.#bufferedBytes = 0;
     return bytes;
   }
 
-  #fail(): void {
-    this.#hasFailed = true;
-    this.#inFlight = null;
-    this.#takeBuffered();
+  #drop(bytes: Buffer, reason: string): void {
+    let lines = this.#dropped?.lines ?? 0;
+    // A line feed at the start ends a line that is counted or complete.
+    for (const byte of bytes.subarray(1)) if (byte === lineFeed) lines += 1;
+    if (lines > 0) this.#dropped = { lines, reason };
+  }
+
+  #reportDropped(): void {
+    const dropped = this.#dropped;
+    this.#dropped = null;
+    if (dropped !== null) this.#options.onResumed?.(dropped.lines, dropped.reason);
   }
 }
 
@@ -111,3 +131,4 @@ function isFull(error: unknown): boolean {
 
 /** Pause before the next attempt to write to a full pipe, ms. */
 const pauseMs = 20;
+const lineFeed = 0x0a;

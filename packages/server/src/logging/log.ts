@@ -11,8 +11,8 @@ export interface Log {
   error(message: string, fields?: LogFields): void;
   fatal(message: string, fields?: LogFields): void;
   /**
-   * Logs a warning that clients can cause at any rate. After the first of a kind, the next ones are
-   * only counted for a minute.
+   * Logs a warning that clients can cause at any rate. After the first of a kind and a field
+   * `address`, the next ones are only counted for a minute.
    */
   warnRateLimited(kind: string, message: string, fields?: LogFields): void;
   /** Writes all buffered lines. */

@@ -57,7 +57,9 @@ export function logReplica(log: Log, listener: ReplicaListener): ReplicaEvents {
       });
     },
     onClientRefused(kind, connection, address, detail) {
-      log.warnRateLimited(kind, 'client or request rejected', {
+      // A probe of a monitor must not hide a long request from the same machine.
+      const key = kind === 'frame-length' ? detail.replace(/0x\w+|-?\d+/g, '') : kind;
+      log.warnRateLimited(key, 'client or request rejected', {
         kind,
         connection,
         address,
