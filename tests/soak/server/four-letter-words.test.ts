@@ -55,18 +55,17 @@ peerTest(
 );
 
 /**
- * Metrics of Java's queues, caches, threads, handshakes and elections that do not exist in a
+ * Metrics of Java's queues, caches, threads and handshakes that do not exist in a
  * standalone Meerkat.
  */
 const withoutCounterpart = new Set(
-  `add_dead_watcher_stall_time cnxn_closed_without_zk_server_running commit_count dead_watchers_cleared
-  dead_watchers_queued diff_count ensemble_auth_fail ensemble_auth_skip ensemble_auth_success insecure_admin_count
-  learner_commit_received_count learner_proposal_received_count looking_count outstanding_changes_queued
-  outstanding_changes_removed prep_processor_request_queued proposal_count quit_leading_due_to_disloyal_voter
-  request_commit_queued requests_not_forwarded_to_commit_processor response_packet_cache_hits
-  response_packet_cache_misses response_packet_get_children_cache_hits response_packet_get_children_cache_misses
-  revalidate_count skip_learner_request_to_next_processor_count snap_count stale_replies stale_requests
-  sync_processor_request_queued tls_handshake_exceeded unsuccessful_handshake`.split(/\s+/),
+  `add_dead_watcher_stall_time cnxn_closed_without_zk_server_running dead_watchers_cleared dead_watchers_queued
+  ensemble_auth_fail ensemble_auth_skip ensemble_auth_success insecure_admin_count outstanding_changes_queued
+  outstanding_changes_removed prep_processor_request_queued request_commit_queued
+  requests_not_forwarded_to_commit_processor response_packet_cache_hits response_packet_cache_misses
+  response_packet_get_children_cache_hits response_packet_get_children_cache_misses
+  skip_learner_request_to_next_processor_count stale_replies stale_requests sync_processor_request_queued
+  tls_handshake_exceeded unsuccessful_handshake`.split(/\s+/),
 );
 /** Meerkat's own metrics. */
 const own = [
@@ -94,9 +93,8 @@ const own = [
 const summaries = new Set(
   `latency client_response_size file_descriptor_count dbinittime fsynctime node_changed_watch_count
   node_children_watch_count node_created_watch_count node_deleted_watch_count readlatency restore_time snapshottime
-  startup_snap_load_time startup_txns_load_time startup_txns_loaded sync_processor_batch_size updatelatency`.split(
-    /\s+/,
-  ),
+  startup_snap_load_time startup_txns_load_time startup_txns_loaded sync_processor_batch_size updatelatency
+  election_time follower_sync_time observer_sync_time unavailable_time`.split(/\s+/),
 );
 /** The name of a summary metric; null for other metrics. */
 const summaryOf = (name: string): string | null =>

@@ -4,7 +4,7 @@ import {
   formatQuorumConfig,
   initialLineOf,
   type LearnerType,
-  type MemberCounters,
+  MemberCounters,
   type MemberRole,
   type QuorumConfig,
   votersOf,
@@ -80,29 +80,13 @@ export class MemberView implements EnsembleMemberView {
     const lines: (readonly [string, string | number])[] = [
       ['peer_state', peerStates[role]],
       ['quorum_size', votersOf(this.#config).length],
-      ['looking_count', this.lookingCount],
       ['current_epoch', this.#member.epoch],
       ['log_unbroken_from', this.#member.unbrokenFrom],
-      ...this.#counters(),
+      ...replicationCounters(this.#member.counters, this.lookingCount),
       ...this.#heldConnections(),
     ];
     if (role === 'observing') lines.push(['observer_master_id', learnerMasterId ?? -1]);
     return role === 'leading' ? [...lines, ...this.#leading()] : lines;
-  }
-
-  /** Counters that a Java server has in every role. */
-  #counters(): readonly (readonly [string, number])[] {
-    const { counters } = this.#member;
-    return [
-      ['proposal_count', counters.proposed],
-      ['commit_count', counters.committed],
-      ['snap_count', counters.snapshotsSent],
-      ['diff_count', counters.differencesSent],
-      ['learner_proposal_received_count', counters.proposalsReceived],
-      ['learner_commit_received_count', counters.commitsReceived],
-      ['revalidate_count', counters.revalidations],
-      ['quit_leading_due_to_disloyal_voter', counters.disloyalVoters],
-    ];
   }
 
   #heldConnections(): readonly (readonly [string, number])[] {
@@ -122,14 +106,7 @@ export class MemberView implements EnsembleMemberView {
 
   /** Durations of elections and synchronisations, and the ages of transactions. */
   summaries(): readonly (readonly [string, Summary])[] {
-    return [
-      ['election_time', this.electionTime],
-      ['follower_sync_time', this.followerSyncTime],
-      ['observer_sync_time', this.observerSyncTime],
-      ['unavailable_time', this.unavailableTime],
-      ['proposal_latency', this.#member.counters.proposalLatency],
-      ['propagation_latency', this.#member.counters.propagationLatency],
-    ];
+    return replicationSummaries(this.#member.counters, this);
   }
 
   configuration(): string {
@@ -172,6 +149,40 @@ export class MemberView implements EnsembleMemberView {
       ['max_proposal_size', proposalSizes.max],
     ];
   }
+}
+
+/** Counters that a Java server has in every role. Those of a standalone server stay 0. */
+export function replicationCounters(
+  counters: MemberCounters = new MemberCounters(),
+  lookingCount = 0,
+): readonly (readonly [string, number])[] {
+  return [
+    ['looking_count', lookingCount],
+    ['proposal_count', counters.proposed],
+    ['commit_count', counters.committed],
+    ['snap_count', counters.snapshotsSent],
+    ['diff_count', counters.differencesSent],
+    ['learner_proposal_received_count', counters.proposalsReceived],
+    ['learner_commit_received_count', counters.commitsReceived],
+    ['revalidate_count', counters.revalidations],
+    ['quit_leading_due_to_disloyal_voter', counters.disloyalVoters],
+  ];
+}
+
+/** Summaries that a Java server has in every role. Those of a standalone server stay empty. */
+export function replicationSummaries(
+  counters: MemberCounters = new MemberCounters(),
+  member?: MemberView,
+): readonly (readonly [string, Summary])[] {
+  const empty = new TimeSummary();
+  return [
+    ['election_time', member?.electionTime ?? empty],
+    ['follower_sync_time', member?.followerSyncTime ?? empty],
+    ['observer_sync_time', member?.observerSyncTime ?? empty],
+    ['unavailable_time', member?.unavailableTime ?? empty],
+    ['proposal_latency', counters.proposalLatency],
+    ['propagation_latency', counters.propagationLatency],
+  ];
 }
 
 /** Count, sum, minimum and maximum of durations, ms. */

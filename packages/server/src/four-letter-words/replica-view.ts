@@ -10,7 +10,7 @@ import {
 } from '@meerkat/engine';
 import { EventType } from '@meerkat/protocol';
 import type { BackupCounters } from './backup-counters.ts';
-import { MemberView } from './member-view.ts';
+import { MemberView, replicationCounters, replicationSummaries } from './member-view.ts';
 import { operationCounts } from './operation-counts.ts';
 import type {
   ConnectionStatistics,
@@ -217,6 +217,7 @@ export class ReplicaView implements ServerView {
       ['restore_rate_limited_count', this.backups.rateLimited.restore],
       ['ttl_node_created_count', ttlCounts.created],
       ['ttl_node_deleted_count', ttlCounts.deleted],
+      ...(this.member === null ? replicationCounters() : []),
       ...operationCounts((type) => counters.operationCount(type)),
       // Java counts threads that ended with an error; here such an error stops the process.
       ['unrecoverable_error_count', 0],
@@ -241,7 +242,7 @@ export class ReplicaView implements ServerView {
       yield ['fsynctime', wholeMs(log.syncTime)];
       yield ['sync_processor_batch_size', log.groupSizes];
     }
-    if (this.member !== null) yield* this.member.summaries();
+    yield* this.member?.summaries() ?? replicationSummaries();
     yield ['readlatency', withQuantiles(counters.readLatency)];
     yield ['updatelatency', withQuantiles(counters.updateLatency)];
   }
