@@ -52,7 +52,7 @@ import { MemoryWatch, withinMemory } from './memory/memory-watch.ts';
 import { withDiskAdvice } from './messages/disk-advice.ts';
 import { logEnsemble } from './messages/ensemble-log.ts';
 import { logReplica } from './messages/replica-log.ts';
-import { isTurnedAway, unlistedText } from './messages/wait-text.ts';
+import { isTurnedAway, unlistedText, waitOf } from './messages/wait-text.ts';
 import { moveClients } from './move-clients.ts';
 import { NodeClock } from './ports/node-clock.ts';
 import { NodeDisk } from './ports/node-disk.ts';
@@ -194,7 +194,7 @@ export class Server implements RunningServer {
       listener: this.#listener,
       network: this.#network,
       portDescriptors: perHttpPort,
-      ticketProblem: () => this.#security.members?.sasl?.ticketProblem() ?? null,
+      wait: () => this.#describeWait(),
       clock: this.#clock,
       endTurn: () => this.#turn.scheduleEnd(),
       stopServing: () => this.#stopServing(),
@@ -352,6 +352,11 @@ export class Server implements RunningServer {
       .set(rulesQuestion, () => String(this.replica.state.rules.zxid));
   }
 
+  #describeWait(): ReturnType<typeof waitOf> {
+    const ticketProblem = this.#security.members?.sasl?.ticketProblem();
+    return waitOf(this.replica.member, ticketProblem, this.#peers);
+  }
+
   /** With `reconfigEnabled`, no member dials a member that is being added, so it keeps asking. */
   #isTurnedAway(): boolean {
     const { member, config } = this.replica;
@@ -495,6 +500,7 @@ export class Server implements RunningServer {
       onLogFailed: (error) => this.#onLogFailed(error),
       publicId: (id) => this.#publicId(id),
       ensemble: logEnsemble(this.#log, serverId, {
+        peers: this.#peers,
         onRole: (role, detail) => {
           this.#view.member?.onRole(role, detail);
           logElected(this.#log, this.#config, role, detail.electionMs);

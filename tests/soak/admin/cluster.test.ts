@@ -69,7 +69,7 @@ peerTest('the cluster is described while its members stop one by one', [], async
     );
     assert.match(
       cluster.explanation,
-      /^No leader for .* Server \d needs .* refuses the connection.* 1 of 3 voters answers, 2 are needed/,
+      /^No leader for .* 1 of 3 voters answers, 2 are needed\. Server \d needs .* refuses the connection/,
     );
     assert.ok(cluster.events.some(({ kind }) => kind === 'leaderLost'));
     assert.match(await safeToStop(url), /^409 .* a quorum needs it to form/);
@@ -147,6 +147,23 @@ peerTest('a standalone server is described with its limits and files', [], async
     cluster.limits.find(({ kind }) => kind === 'childList'),
     { ...list, path: '/tasks' },
   );
+
+  await t.test('a wide parent is never critical, and its own quota accepts it', async () => {
+    const listOf = async () =>
+      (await untilCluster(url, () => true)).limits.find(({ kind }) => kind === 'childList');
+    const setQuota = (count: number) =>
+      zk.setData('/zookeeper/quota/wide/zookeeper_limits', `count=${count},bytes=-1`);
+    for (const path of ['/wide', '/zookeeper/quota/wide']) await zk.create(path);
+    await Promise.all(names.map((name) => zk.create(`/wide/${name}${name}`)));
+    await zk.create('/zookeeper/quota/wide/zookeeper_limits', 'count=500,bytes=-1');
+    const wide = { ...list, path: '/wide', used: 144_000 };
+    assert.deepEqual(await listOf(), wide);
+    await setQuota(5000);
+    assert.equal((await listOf())?.path, '/tasks', 'the accepted list hides no other');
+    await zk.delete(`/tasks/${names[0]}`);
+    assert.deepEqual(await listOf(), { ...wide, level: 'ok' });
+    await zk.create(`/tasks/${names[0]}`);
+  });
 
   await zk.setAcl('/tasks', [{ perms: 31, scheme: 'ip', id: '192.0.2.1' }]);
   const { limits } = await untilCluster(url, () => true);

@@ -79,7 +79,10 @@ for (const [kind, batch, leak] of leaks) {
         second,
         Array.from({ length: count }, (_, n) => name(n)),
       );
-    await until('status is content', async () => !/limit is near/.test((await status()).stdout));
+    await until(
+      'status is content',
+      async () => !/limit is near|are refused/.test((await status()).stdout),
+    );
     const again = await fill(second, small, batch, leak);
     assert.ok(again > count / 2, `${again} after ${count}`);
     assertWithinCap(t, small);

@@ -44,7 +44,10 @@ test('an operator deletes a leak whose list of children has no room', async (t) 
   assert.equal((await client.call(getChildren('/leak'))).err, ErrorCode.marshallingError);
   assert.match(await ask('DELETE', '/api/v1/znodes/leak?recursive&inParts'), /^{"deleted":\d{6}}/);
   assert.equal((await client.call(exists('/leak'))).err, ErrorCode.noNode);
-  await until('status is content', async () => !/limit is near/.test((await status()).stdout));
+  await until(
+    'status is content',
+    async () => !/limit is near|are refused/.test((await status()).stdout),
+  );
   assertWithinCap(t, small);
 });
 

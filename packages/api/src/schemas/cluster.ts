@@ -62,6 +62,12 @@ export const ClusterQuota = Type.Object({
   level: Level,
   used: Type.Number({ description: 'Bytes' }),
   max: Type.Number({ description: 'Above it, writes that add data are refused' }),
+  isFull: Type.Optional(Type.Boolean({ description: 'Present while it refuses writes' })),
+  largestSubtree: Type.Optional(
+    Type.String({
+      description: 'Its path, if the data nears its quota and the visitor can read it',
+    }),
+  ),
 });
 export type ClusterQuota = Static<typeof ClusterQuota>;
 

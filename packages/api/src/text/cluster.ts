@@ -1,3 +1,4 @@
+import { shellWord } from '@meerkat/protocol';
 import type {
   Cluster,
   ClusterEvent,
@@ -103,12 +104,56 @@ export function summaryText(
   if (health.level === 'critical') return { level, headline, detail };
   const alarms = [
     backup && backup.level !== 'ok' ? backupAlarm(backup, language) : null,
-    worstLevel(limitFindings(cluster, language)) === 'ok'
-      ? null
-      : { en: 'A limit is near.', zh: '有资源接近上限。' }[language],
+    nearLimitsText(cluster, language),
   ];
-  return { level, headline: paragraph([headline, ...alarms], language), detail };
+  const refusals = (cluster.quotas ?? []).map((quota) => refusalText(quota, language));
+  return { level, headline: paragraph([...refusals, headline, ...alarms], language), detail };
 }
+
+/** Says which writes a full quota refuses; null if it refuses none. */
+function refusalText(quota: ClusterQuota, language: Language): string | null {
+  const { kind, isFull, largestSubtree: path } = quota;
+  if (!isFull) return null;
+  return {
+    data: {
+      en: `Writes are refused: the data has filled its quota${path ? `, and its largest subtree is ${path}` : ''}.`,
+      zh: `写入被拒绝：数据已占满配额${path ? `，最大的子树是 ${path}` : ''}。`,
+    },
+    acl: {
+      en: 'Writes with new ACLs are refused: the distinct ACLs have filled their quota.',
+      zh: '带有新 ACL 的写入被拒绝：不同的 ACL 已占满配额。',
+    },
+  }[kind][language];
+}
+
+/** Names the limits that are near. A quota stands for the memory from which it follows. */
+function nearLimitsText(cluster: Assessed, language: Language): string | null {
+  const isNear = ({ level }: { level: Level }): boolean => level !== 'ok';
+  const { limits = [], quotas = [], memory = [] } = cluster;
+  const near = [
+    ...limits.filter(isNear),
+    ...(quotas.some(isNear)
+      ? quotas.filter((each) => isNear(each) && !each.isFull)
+      : memory.filter(isNear)),
+  ];
+  const names = namesText(
+    [...new Set(near.map(({ kind }) => limitNames[kind][language]))],
+    language,
+  );
+  if (near.length === 0) return null;
+  return { en: `A limit is near: ${names}.`, zh: `有资源接近上限：${names}。` }[language];
+}
+
+const limitNames = {
+  descriptors: { en: 'file descriptors', zh: '文件描述符' },
+  disk: { en: 'disk space', zh: '磁盘空间' },
+  childList: { en: 'the size of a child list', zh: '子节点列表的大小' },
+  epoch: { en: 'the transactions of this epoch', zh: '当前纪元的事务数' },
+  data: { en: 'the quota of the data', zh: '数据配额' },
+  acl: { en: 'the quota of the ACLs', zh: 'ACL 配额' },
+  memory: { en: 'memory', zh: '内存' },
+  heap: { en: 'the heap', zh: '堆' },
+} as const;
 
 /** The findings about certificates, and about the limits that are near. */
 export function healthFindings(cluster: Assessed, language: Language): HealthFinding[] {
@@ -119,10 +164,33 @@ export function healthFindings(cluster: Assessed, language: Language): HealthFin
 function limitFindings(cluster: Assessed, language: Language): HealthFinding[] {
   const { limits = [], quotas = [], memory = [] } = cluster;
   return [
-    ...limits.map((each) => ({ level: each.level, text: limitText(each, language) })),
-    ...quotas.map((each) => ({ level: each.level, text: quotaText(each, language) })),
+    ...limits.map((each) => ({
+      level: each.level,
+      text: limitText(each, language),
+      ...(each.kind === 'childList' && { remedy: childListRemedy(each.path, language) }),
+    })),
+    ...quotas.map((each) => ({
+      level: each.level,
+      text: quotaText(each, language),
+      ...(each.kind === 'data' && { remedy: dataRemedy(each, language) }),
+    })),
     ...memory.map((each) => ({ level: each.level, text: memoryText(each, language) })),
   ];
+}
+
+function childListRemedy(path: string | null, language: Language): string {
+  const command = `\`meerkat shell setquota -n <limit> ${path === null ? '<path>' : shellWord(path)}\``;
+  return {
+    en: `Java clients cannot list more. If that size is intended, accept it with ${command}.`,
+    zh: `Java 客户端无法列出更大的列表。如果这是预期的大小，请用 ${command} 确认。`,
+  }[language];
+}
+
+function dataRemedy({ largestSubtree: path }: ClusterQuota, language: Language): string {
+  return {
+    en: `${path ? `The largest subtree is ${path}. ` : ''}Find data to delete with \`meerkat sessions --by subtree\`.`,
+    zh: `${path ? `最大的子树是 ${path}。` : ''}请用 \`meerkat sessions --by subtree\` 查找可删除的数据。`,
+  }[language];
 }
 
 /** Adds the members that wait for their disks. Only a missing leader is more urgent. */
@@ -253,7 +321,7 @@ function noLeaderSentences(cluster: Ensemble, language: Language): string[] {
   }[language];
   const syncs = cluster.members.flatMap((member) => syncText(member, language) ?? []);
   const remedy = cluster.health.wait?.text ?? noLeaderRemedy(cluster, language);
-  return sentences.toSpliced(1, 0, ...syncs, remedy);
+  return [...sentences.toSpliced(1, 0, ...syncs), remedy];
 }
 
 function noLeaderRemedy({ health, members }: Ensemble, language: Language): string {
@@ -297,7 +365,10 @@ export function limitText(limit: ClusterLimit, language: Language): string {
 }
 
 /** Gives the size of the data beside its quota, and says what happens above it if that is near. */
-export function quotaText({ kind, level, used, max }: ClusterQuota, language: Language): string {
+export function quotaText(
+  { kind, level, used, max, isFull }: ClusterQuota,
+  language: Language,
+): string {
   const [percent, size, quota] = [Math.floor((100 * used) / max), bytesText(used), bytesText(max)];
   const { usage, advice } = {
     data: {
@@ -321,7 +392,7 @@ export function quotaText({ kind, level, used, max }: ClusterQuota, language: La
       },
     },
   }[kind];
-  return paragraph([usage[language], level === 'ok' ? null : advice[language]], language);
+  return paragraph([usage[language], level === 'ok' || isFull ? null : advice[language]], language);
 }
 
 /** Says how much of a member's memory is used, and what to do if it gets short. */

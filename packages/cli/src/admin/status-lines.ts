@@ -50,7 +50,7 @@ export function overviewLines(cluster: Cluster, display: Display): string[] {
   const title = cluster.name === null ? headline : `[${cluster.name}] ${headline}`;
   const findings = healthFindings(cluster, 'en').flatMap((each) =>
     proseLines(
-      findingText(each, 'en'),
+      completeCommands(findingText(each, 'en')),
       display,
       each.level === 'ok' ? undefined : tones[each.level],
     ),
@@ -65,8 +65,8 @@ export function overviewLines(cluster: Cluster, display: Display): string[] {
   return joinBlocks(
     [
       ...proseLines(title, display, tones[level]),
-      ...proseLines(detail, display),
-      ...(backup ? proseLines(backup.explanation, display, backupTone) : []),
+      ...proseLines(completeCommands(detail), display),
+      ...(backup ? proseLines(completeCommands(backup.explanation), display, backupTone) : []),
       ...(quota ? proseLines(quotaText(quota, 'en'), display) : []),
       ...findings,
       ...heavyClients.flatMap((cost) =>

@@ -10,10 +10,11 @@ import { serverLimits } from '../base/limits.ts';
 import type { Log } from '../logging/log.ts';
 import { withDiskAdvice } from './disk-advice.ts';
 import { reasonText } from './reason-texts.ts';
-import { leaderWaitText } from './wait-text.ts';
+import { leaderWaitText, type PeerAddresses } from './wait-text.ts';
 
 /** Receives the events that need more than a log line. */
 export interface EnsembleListener {
+  readonly peers?: PeerAddresses;
   onRole(role: MemberRole, detail: RoleDetail): void;
   onEnsembleFailed(exitCode: number): void;
   onMembersChanged(text: string, version: number): void;
@@ -37,7 +38,8 @@ export function logEnsemble(log: Log, myId: number, listener: EnsembleListener):
     onWaiting(wait) {
       const seconds = Math.round(wait.waitedMs / 1000);
       const level = wait.phase === 'synchronization' ? 'info' : 'warn';
-      log[level](`server ${myId} has had no leader for ${seconds} s. ${leaderWaitText(wait)}`);
+      const text = leaderWaitText(wait, listener.peers);
+      log[level](`server ${myId} has had no leader for ${seconds} s. ${text}`);
     },
     onEnsembleNotice(kind, peer, text) {
       // `onWaiting` names the voters.

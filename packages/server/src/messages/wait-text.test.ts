@@ -56,17 +56,18 @@ test('a member without a Kerberos ticket does not blame the others', () => {
 test('each cause of a wait has its own words and remedy', () => {
   assert.equal(
     leaderWaitText(waitOf({ failure: 'ECONNREFUSED' })),
-    'Start server 1 and server 2, or open the election port there. Server 3 needs 2 of the voters 1, 2, 3. Of the others, server 1 at zk1:3888 refuses the connection; server 2 at zk2:3888 refuses the connection.',
+    'Server 3 needs 2 of the voters 1, 2, 3. Of the others, server 1 at zk1:3888 refuses the connection; server 2 at zk2:3888 refuses the connection. Start server 1 and server 2, or open the election port there.',
   );
   for (const [wait, expected] of [
-    [waitOf({ failure: 'ETIMEDOUT' }), /^Check the machine.*does not answer in time/],
-    [waitOf({ failure: 'ENOTFOUND' }), /^Correct the host.*does not resolve/],
-    [waitOf({ failure: 'EHOSTUNREACH' }), /^Check the route.*\(EHOSTUNREACH\)/],
-    [waitOf({ failure: 'closed' }), /^Look for a refusal.*closes it/],
-    [waitOf({ failure: 'noReturn' }), /^Check that .* can reach.*does not connect back/],
-    [waitOf({}), /^Look for a frozen.*connected, but silent/],
-    [waitOf(voteOf(PeerState.leading, 1, 2, 3)), /port, zk1:2888.*leads \(heard 2 s ago\)/],
-    [waitOf({}, { leaderId: 2, phase: 'discovery' }), /port, zk2:2888.*an epoch of server 2/],
+    [waitOf({ failure: 'ETIMEDOUT' }), /does not answer in time\. Check the machine/],
+    [waitOf({ failure: 'ENOTFOUND' }), /does not resolve\. Correct the host/],
+    [waitOf({ failure: 'EHOSTUNREACH' }), /\(EHOSTUNREACH\)\. Check the route/],
+    [waitOf({ failure: 'closed' }), /closes it\. Look for a refusal/],
+    [waitOf({ failure: 'noReturn' }), /does not connect back\. Look for a frozen/],
+    [waitOf({}), /connected, but silent\. Look for a frozen/],
+    [waitOf(voteOf(PeerState.leading, 1, 2, 3)), /leads \(heard 2 s ago\).*port, zk1:2888/],
+    [waitOf({}, { leaderId: 2, phase: 'discovery' }), /an epoch of server 2.*port, zk2:2888/],
+    [waitOf({}, { leaderId: 3, phase: 'discovery' }), /is elected.*its quorum port, zk3:2888/],
     [waitOf({}, { filesText: 'server 1 is empty' }), /^Server 1 is empty\. /],
   ] as const) {
     assert.match(leaderWaitText(wait), expected);
@@ -105,7 +106,7 @@ test('a member logs its first election, and each report of its wait', () => {
   events.onWaiting?.(waitOf({}));
   assert.equal(lines.length, 3);
   assert.match(lines[0] ?? '', /server 3 is looking for a leader/);
-  assert.match(lines[2] ?? '', /server 3 has had no leader for 9 s\. Look .* Server 3 needs 2 of/);
+  assert.match(lines[2] ?? '', /server 3 has had no leader for 9 s\. Server 3 needs 2 of.* Look /);
 });
 
 const founding = { hasJoined: false, filesText: `${foundingText} servers 1, 2` };
@@ -139,9 +140,65 @@ test('a former member advises to stop it, and not to add it', () => {
     statusAt(4, true)?.text ?? '',
     leaderWaitText(waitOf(voteOf(PeerState.following, 1, 2, 3), removed)),
     leaderWaitText(waitOf(voteOf(PeerState.following, 1, 2))),
-    leaderWaitText(waitOf({ failure: 'closed' })),
   ]) {
     assert.match(text, /removed or replaced[.,] stop it/i);
     assert.doesNotMatch(text, /reconfig/);
   }
+});
+
+test('a member is never told to stop unless the others serve without it', () => {
+  for (const contact of [
+    { failure: 'noReturn' },
+    { failure: 'closed' },
+    { failure: 'ECONNRESET' },
+    voteOf(PeerState.looking, 1, 2),
+  ])
+    assert.doesNotMatch(leaderWaitText(waitOf(contact)), /stop|removed/i);
+});
+
+test('voters with different faults give one remedy, after the states of all', () => {
+  const voters = ['ETIMEDOUT', 'ECONNREFUSED'].map((failure, at) => ({
+    sid: at + 1,
+    failure,
+    vote: null,
+  }));
+  assert.match(
+    leaderWaitText(waitOf({}, { voters })),
+    /in time; server 2 .* the connection\. Start server 2, or open the election port there\.$/,
+  );
+});
+
+const peersAt = (bound: string, others: string) => ({
+  boundAddresses: [bound],
+  addressOf: () => others,
+});
+
+test('a member on loopback beside remote voters says so first', () => {
+  const peers = peersAt('127.0.1.1', '192.0.2.1');
+  const ensemble = { myId: 3, members: parseQuorumConfig(linesOf(1, 2, 3)), removedSelf: null };
+  const context = { ensemble, membership: { wasListed: false } };
+  for (const leaderWait of [
+    waitOf({ failure: 'noReturn' }, { hasJoined: false }),
+    waitOf({ failure: 'ECONNREFUSED' }),
+    waitOf({ failure: 'ECONNREFUSED' }, founding),
+  ]) {
+    const { text, ...rest } =
+      statusOf({ view: leaderWait.view, leaderWait, context }, null, peers) ?? {};
+    assert.match(text ?? '', /^Server 3 listens for members on 127\.0\.1\.1.* zk3 .*\/etc\/hosts/);
+    assert.doesNotMatch(text ?? '', /reconfig|Start |set-up/);
+    assert.deepEqual(rest, { seemsUnlisted: false });
+  }
+  const self = parseMember(3, 'localhost:2888:3888');
+  assert.match(leaderWaitText(waitOf({}, { self, hasJoined: false }), peers), /line server\.3/);
+});
+
+test('loopback is not blamed on one machine, behind a proxy, or with a port on all addresses', () => {
+  const down = { failure: 'ECONNREFUSED' };
+  const self = parseMember(3, '127.0.0.1:2888:3888');
+  for (const text of [
+    leaderWaitText(waitOf(down), peersAt('127.0.0.1', '127.0.0.2')),
+    leaderWaitText(waitOf(down, { self }), peersAt('127.0.0.1', '192.0.2.1')),
+    leaderWaitText(waitOf(down), peersAt('::', '192.0.2.1')),
+  ])
+    assert.match(text, /^Server 3 needs .* zk1:3888 \([\d.]+\) refuses .* Start server 1/);
 });

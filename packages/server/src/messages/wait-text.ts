@@ -15,6 +15,7 @@ import {
   type VoterContact,
 } from '@meerkat/engine';
 import { shellWord } from '@meerkat/protocol';
+import { isLoopback } from '../base/loopback.ts';
 import { memberName } from '../base/member-names.ts';
 
 /** The state of a voter, as far as it is known. */
@@ -34,6 +35,15 @@ type Finding =
 
 type Wait = NonNullable<ClusterHealth['wait']>;
 
+/** The addresses behind the `server.N` lines, as this machine sees them. */
+export interface PeerAddresses {
+  /** Those of its own ports for members. */
+  readonly boundAddresses: readonly string[];
+  addressOf(host: string): string | null;
+}
+
+const unknownAddresses: PeerAddresses = { boundAddresses: [], addressOf: () => null };
+
 /**
  * Returns the wait of a member for its status; null if it is listed and serves.
  *
@@ -42,38 +52,63 @@ type Wait = NonNullable<ClusterHealth['wait']>;
 export function waitOf(
   member: (ListedMember & { readonly leaderWait: LeaderWait | null }) | null,
   ticketProblem: string | null = null,
+  peers: PeerAddresses = unknownAddresses,
 ): Wait | null {
   const wait = member?.leaderWait;
   if (wait && ticketProblem !== null) {
     const remedy = 'Check that it reaches the KDC, its keytab, and the principals of the members.';
-    const text = `Server ${wait.self.id} gets no Kerberos ticket: ${ticketProblem}. ${remedy}`;
-    const states = statesOf(wait.voters, wait);
-    return { text: [text, needText(wait), ...states].join(' '), seemsUnlisted: false };
+    const cause = `Server ${wait.self.id} gets no Kerberos ticket: ${ticketProblem}.`;
+    const states = statesOf(wait.voters, wait, peers);
+    return { text: [cause, remedy, needText(wait), ...states].join(' '), seemsUnlisted: false };
   }
   if (wait) {
-    const founding = foundingOf(wait);
+    const text = leaderWaitText(wait, peers);
+    if (loopbackText(wait, peers) !== null) return { text, seemsUnlisted: false };
+    const founding = foundingOf(wait, peers);
     const isUnlisted = founding === null && seemsUnlisted(wait);
-    return { text: leaderWaitText(wait), seemsUnlisted: isUnlisted, ...(founding && { founding }) };
+    return { text, seemsUnlisted: isUnlisted, ...(founding && { founding }) };
   }
   const text = unlistedText(member);
   return text === null ? null : { text, seemsUnlisted: true };
 }
 
-/** Explains a wait for a leader: what to do, which voters are needed, and their states. */
-export function leaderWaitText(wait: LeaderWait): string {
-  const { self, view, voters, wasListed } = wait;
+/** Explains a wait for a leader: the cause, the states of the voters, and one remedy. */
+export function leaderWaitText(wait: LeaderWait, peers: PeerAddresses = unknownAddresses): string {
+  const { self, view, voters, wasListed, filesText } = wait;
   if (wasListed && view.member(self.id) === null) return removedText(self);
-  const founding = foundingOf(wait);
-  if (founding === null)
-    return [...remediesOf(wait), needText(wait), ...statesOf(voters, wait)].join(' ');
+  const states = [needText(wait), ...statesOf(voters, wait, peers)];
+  const loopback = loopbackText(wait, peers);
+  if (loopback !== null) return [loopback, ...states].join(' ');
+  const founding = foundingOf(wait, peers);
+  if (founding === null) {
+    const hasFiles = filesText?.startsWith(foundingText) === false && !seemsUnlisted(wait);
+    const files = hasFiles ? [`${filesText.replace(/^./, (first) => first.toUpperCase())}.`] : [];
+    return [...files, ...states, ...remedyOf(wait, hasFiles)].join(' ');
+  }
   const { awaited, obstacles } = founding;
   const names = awaited.join(', ').replace(/, (?!.*, )/, ' and ');
   const start = `Run meerkat set-up there, or start ${awaited.length > 1 ? 'them' : 'it'}.`;
   return `This new ensemble waits for ${names}. ${start} ${obstacles}`.trimEnd();
 }
 
+/** Returns null unless the member listens only on loopback, beside voters on other machines. */
+function loopbackText(wait: LeaderWait, peers: PeerAddresses): string | null {
+  const { self, view, voters, hasJoined } = wait;
+  const [bound] = peers.boundAddresses;
+  if (bound === undefined || !peers.boundAddresses.every(isLoopback)) return null;
+  const hosts = voters.flatMap(({ sid }) => view.addressesOf(sid));
+  if (hosts.every(({ host }) => isLoopback(peers.addressOf(host) ?? bound))) return null;
+  const host = self.addresses[0]?.host ?? bound;
+  const cause = `Server ${self.id} listens for members on ${bound}, which other machines cannot reach`;
+  if (host !== bound && host !== 'localhost')
+    return `${cause}: ${host} resolves to it here. Give that name the machine's address in /etc/hosts, and restart the member.`;
+  // A member that has served with such a line is behind a proxy on its machine.
+  if (hasJoined) return null;
+  return `${cause}. Write the machine's address into its line server.${self.id}, and restart the member.`;
+}
+
 /** Returns null unless a new ensemble waits. A voter that does not run yet is no obstacle. */
-function foundingOf(wait: LeaderWait): NonNullable<Wait['founding']> | null {
+function foundingOf(wait: LeaderWait, peers: PeerAddresses): NonNullable<Wait['founding']> | null {
   const { view, voters, filesText } = wait;
   const having = (isMeant: (found: Finding) => boolean) =>
     voters.filter((voter) => isMeant(findingOf(voter, wait)));
@@ -83,7 +118,7 @@ function foundingOf(wait: LeaderWait): NonNullable<Wait['founding']> | null {
   const all = [...view.current.config.members.values()];
   return {
     awaited: absent.map(({ sid }) => memberName(sid, all)),
-    obstacles: [...statesOf(blocked, wait), ...contactRemedies(blocked, wait)].join(' '),
+    obstacles: [...statesOf(blocked, wait, peers), ...contactRemedy(blocked, wait)].join(' '),
   };
 }
 
@@ -170,12 +205,17 @@ function lists(configText: string | null, id: number): boolean {
   }
 }
 
-function statesOf(voters: readonly VoterContact[], wait: LeaderWait): string[] {
-  const states = voters.map((voter) => voterText(voter, findingOf(voter, wait), wait.view));
+function statesOf(
+  voters: readonly VoterContact[],
+  wait: LeaderWait,
+  peers: PeerAddresses,
+): string[] {
+  const states = voters.map((voter) => voterText(voter, wait, peers));
   return states.length === 0 ? [] : [`Of the others, ${states.join('; ')}.`];
 }
 
-function voterText({ sid, failure, vote }: VoterContact, found: Finding, view: QuorumView): string {
+function voterText(voter: VoterContact, wait: LeaderWait, peers: PeerAddresses): string {
+  const { sid, failure, vote } = voter;
   const what = {
     refused: 'refuses the connection',
     timedOut: 'does not answer in time',
@@ -189,38 +229,49 @@ function voterText({ sid, failure, vote }: VoterContact, found: Finding, view: Q
     looking: 'has no leader either',
     follows: `follows server ${vote?.leader}`,
     leads: 'leads',
-  }[found];
+  }[findingOf(voter, wait)];
   const age = failure === null && vote ? ` (heard ${Math.round(vote.ageMs / 1000)} s ago)` : '';
-  return `server ${sid} at ${addressText(view, sid, 'electionPort')} ${what}${age}`;
+  const resolved = (failure === null ? [] : wait.view.addressesOf(sid)).flatMap(({ host }) => {
+    const address = peers.addressOf(host);
+    return address === null || address === host ? [] : ` (${address})`;
+  });
+  return `server ${sid} at ${addressText(wait.view, sid, 'electionPort')}${resolved.join('')} ${what}${age}`;
 }
 
-function remediesOf(wait: LeaderWait): string[] {
-  const { view, self, voters, leaderId, phase, filesText, hasJoined } = wait;
-  const ifRemoved = `Server ${self.id} has served in this ensemble: if it was removed or replaced, stop it.`;
+/** @param hasFiles whether the files of voters are the cause. Its text has a remedy. */
+function remedyOf(wait: LeaderWait, hasFiles: boolean): string[] {
+  const { view, self, voters, leaderId, phase, hasJoined } = wait;
   if (seemsUnlisted(wait)) {
-    return hasJoined && view.member(self.id) !== null
-      ? [ifRemoved, 'Otherwise make the server.N lines the same on all members.']
-      : [additionText(self), 'If the others list it, their logs say why they refuse it.'];
+    if (!hasJoined || view.member(self.id) === null)
+      return [additionText(self), 'If the others list it, their logs say why they refuse it.'];
+    // Only others that serve without this member are evidence that it can be stopped.
+    return voters.some(({ vote }) => vote !== null && vote.state !== PeerState.looking)
+      ? [
+          `They serve without server ${self.id}: if it was removed or replaced, stop it. Otherwise make the server.N lines the same on all members.`,
+        ]
+      : ['Make the server.N lines the same on all members.'];
   }
-  const hasFiles = filesText?.startsWith(foundingText) === false;
-  const files = hasFiles ? [`${filesText.replace(/^./, (first) => first.toUpperCase())}.`] : [];
-  if (leaderId !== null && phase !== 'discovery') return files;
+  if (leaderId !== null && phase !== 'discovery') return [];
   const leader = leaderId ?? voters.find((voter) => findingOf(voter, wait) === 'leads')?.sid;
-  const found = contactRemedies(voters, wait);
-  if (isTurnedAway(wait)) found.push(ifRemoved);
+  if (leader === self.id)
+    return [`Check that they reach its quorum port, ${addressText(view, leader, 'quorumPort')}.`];
   if (leader !== undefined) {
     const address = addressText(view, leader, 'quorumPort');
-    found.push(`Check the leader's quorum port, ${address}, and its log.`);
+    return [`Check the leader's quorum port, ${address}, and its log.`];
   }
-  found.unshift(...files);
-  return found.length > 0 ? found : ['Check the quorum ports, and the logs of the others.'];
+  const found = contactRemedy(voters, wait);
+  return found.length > 0 || hasFiles
+    ? found
+    : ['Check the quorum ports, and the logs of the others.'];
 }
 
-function contactRemedies(voters: readonly VoterContact[], wait: LeaderWait): string[] {
-  return Object.entries(remedies).flatMap(([finding, remedy]) => {
+/** Returns the first of `remedies` that fits a voter. */
+function contactRemedy(voters: readonly VoterContact[], wait: LeaderWait): string[] {
+  const fitting = Object.entries(remedies).flatMap(([finding, remedy]) => {
     const ids = voters.filter((voter) => findingOf(voter, wait) === finding).map(({ sid }) => sid);
     return ids.length === 0 ? [] : remedy(`server ${ids.join(' and server ')}`);
   });
+  return fitting.slice(0, 1);
 }
 
 function addressText(view: QuorumView, id: number, port: 'electionPort' | 'quorumPort'): string {
@@ -242,15 +293,16 @@ const failures: ReadonlyMap<string, Finding> = new Map([
   ['dialling', 'dialling'],
 ] as const);
 
+/** The most definite findings come first. */
 const remedies: Partial<Record<Finding, (servers: string) => string>> = {
   refused: (servers) => `Start ${servers}, or open the election port there.`,
-  timedOut: (servers) => `Check the machine of ${servers}, and the firewalls on the way.`,
   unresolved: (servers) => `Correct the host of ${servers} in the server.N lines, or in DNS.`,
-  failed: (servers) => `Check the route to ${servers}, and the earlier lines of this member's log.`,
   closes: (servers) =>
     `Look for a refusal in the log of ${servers}; behind a proxy, check that the server runs.`,
-  noReturn: (servers) =>
-    `Check that ${servers} can reach this member's election port, and look for a refusal in the log there.`,
+  failed: (servers) => `Check the route to ${servers}, and the earlier lines of this member's log.`,
+  timedOut: (servers) => `Check the machine of ${servers}, and the firewalls on the way.`,
   silent: (servers) =>
     `Look for a frozen process on ${servers}, and for a proxy or firewall that drops packets.`,
+  noReturn: (servers) =>
+    `Look for a frozen process on ${servers}. One that runs logs why it does not connect.`,
 };

@@ -57,6 +57,11 @@ export class HostNames {
     this.#start(host, name);
   };
 
+  /** Returns the first of the last known addresses of a host; null if it has none. */
+  addressOf(host: string): string | null {
+    return isName(host) ? (this.#names.get(host)?.addresses?.[0]?.address ?? null) : host;
+  }
+
   /** Looks up names ahead of their use, so that they have addresses when DNS fails later. */
   refresh(hosts: readonly string[]): void {
     for (const host of hosts) if (isName(host)) this.#start(host, this.#cacheEntry(host));

@@ -57,6 +57,19 @@ export class NodePeerNetwork implements PeerNetwork {
     return links.filter(({ peer }) => peer?.isTls !== true).length;
   }
 
+  /** The addresses to which the ports for other members are bound. */
+  get boundAddresses(): string[] {
+    return [...this.#listeners.values()].flatMap((server) => {
+      const bound = server.address();
+      return typeof bound === 'object' && bound !== null ? bound.address : [];
+    });
+  }
+
+  /** See `HostNames.addressOf`. */
+  addressOf(host: string): string | null {
+    return hostNames.addressOf(host);
+  }
+
   listen(
     address: NetworkAddress,
     events: PeerListenerEvents,

@@ -45,6 +45,6 @@ peerTest('a critical limit has a banner on the other screens', ['chromium'], asy
     await route.fulfill({ json: { ...cluster, level: 'critical', limits: [disk] } });
   });
   await page.getByRole('link', { name: 'Clients' }).first().click();
-  await see(page.locator('.notice.critical'), /The server serves\. A limit is near\./);
+  await see(page.locator('.notice.critical'), /The server serves\. A limit is near: disk space\./);
   await page.unrouteAll({ behavior: 'ignoreErrors' });
 });

@@ -28,13 +28,15 @@ export class LargeParents {
   }
 
   /** Returns the list with the most bytes; null if no znode has `childrenMin` children. */
-  largest(): ChildList | null {
+  largest(isLeftOut?: (list: ChildList) => boolean): ChildList | null {
     const names = Math.min(this.childrenMin, Math.ceil(sampledNames / this.#parents.size));
     let largest: ChildList | null = null;
     for (const node of this.#parents) {
       const children = this.#nodes.extra(node, Extra.childCount);
       const bytes = Math.round(children * (lengthBytes + this.#meanNameBytes(node, names)));
-      if (largest === null || bytes > largest.bytes) largest = { node, children, bytes };
+      if (largest !== null && bytes <= largest.bytes) continue;
+      const list = { node, children, bytes };
+      if (isLeftOut?.(list) !== true) largest = list;
     }
     return largest;
   }

@@ -58,8 +58,8 @@ export class ZnodeReader {
   }
 
   /** Returns the child list with the most bytes; null if no znode has 1,000 children. */
-  largestChildList(): ChildList | null {
-    return this.#store.largeParents.largest();
+  largestChildList(isLeftOut?: (list: ChildList) => boolean): ChildList | null {
+    return this.#store.largeParents.largest(isLeftOut);
   }
 
   /** Returns the number of descendants. */

@@ -7,6 +7,7 @@ import type { NodeNetwork } from '../../listener/node-network.ts';
 import type { Log } from '../../logging/log.ts';
 import type { Inquirer } from '../../members/inquirer.ts';
 import type { InquiryDesk } from '../../members/inquiry-desk.ts';
+import type { MemberFacts } from '../../members/member-facts.ts';
 import type { Notices } from '../channel/notices.ts';
 import type { LastEvents } from '../sampling/last-events.ts';
 import type { Monitor } from '../sampling/monitor.ts';
@@ -41,8 +42,8 @@ export interface ServerParts {
   readonly network: NodeNetwork;
   /** Number of file descriptors that the connections of each HTTP port may use. */
   readonly portDescriptors: number;
-  /** See `MemberSasl`. */
-  readonly ticketProblem?: () => string | null;
+  /** See `waitOf`. */
+  readonly wait?: () => MemberFacts['wait'] | null;
   /** Since 1970. It tells this run of the server from earlier ones. */
   readonly startTimeMs: number;
   /** Its timers end with the server. */

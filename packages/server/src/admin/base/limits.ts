@@ -201,6 +201,8 @@ export const adminLimits = {
   largeSubtreeShare: 0.01,
   /** The load from which on `meerkat status` names a client. */
   heavyLoad: 0.2,
+  /** The share of a quota from which on it counts as full, once it has refused a write. */
+  fullQuotaShare: 0.98,
   /** The lag beyond which a member is behind. Members are asked a few milliseconds apart. */
   lagTransactionsMax: 10_000,
   /** The age from which a backup that is too old is critical, ms. */

@@ -1,3 +1,5 @@
+import type { NodeId, Replica } from '@meerkat/engine';
+import { utf8 } from '@meerkat/protocol';
 import { conf } from '../../four-letter-words/machine-words.ts';
 import { notes } from '../../four-letter-words/monitor-word.ts';
 import { srvr } from '../../four-letter-words/status-words.ts';
@@ -8,6 +10,7 @@ import type { AdminContext } from '../access/admin-context.ts';
 import { auditCommand, requireSuperuser } from '../access/operator-actions.ts';
 import { isLoopback, type Visitor } from '../base/visitor.ts';
 import { LeaderChanger, type NewLeader } from './change-leader.ts';
+import { levelOf, type WideParent } from './cluster-limits.ts';
 
 interface OwnReport {
   readonly facts: MemberFacts;
@@ -47,13 +50,18 @@ export class ClusterAnswers {
     return answerText(conf, this.#context.words);
   }
 
-  /** The znode with the largest child list; null if there is none or the visitor cannot read it. */
-  largestParent(visitor: Visitor): string | null {
+  /** The longest child list that needs attention; otherwise the longest. Null if all are short. */
+  largestParent(visitor: Visitor): WideParent | null {
     const { access, replica } = this.#context;
-    const { znodes } = replica.state.tree;
-    const list = znodes.largestChildList();
-    const path = list && znodes.pathOf(list.node);
-    return path !== null && access.maySeeZnode(visitor, path) ? path : null;
+    const { tree, limits } = replica.state;
+    const { znodes } = tree;
+    const other = znodes.largestChildList(({ node }) => hasCountQuota(tree, node));
+    const isDue = other !== null && levelOf(other.bytes / limits.frameBytesMax) !== 'ok';
+    const list = isDue ? other : znodes.largestChildList();
+    if (list === null) return null;
+    const { node, children, bytes } = list;
+    const path = znodes.pathOf(node);
+    return { path: access.maySeeZnode(visitor, path) ? path : null, children, bytes, isDue };
   }
 
   /** Throws unless the visitor is on this machine, or a superuser. */
@@ -79,4 +87,13 @@ export class ClusterAnswers {
       throw error;
     }
   }
+}
+
+/** Whether a znode has a quota of its own for the number of znodes, and keeps it. */
+function hasCountQuota({ znodes, quotas }: Replica['state']['tree'], node: NodeId): boolean {
+  const path = utf8(znodes.pathOf(node));
+  const root = quotas.rootOf(path, 0, path.length);
+  const limits = root?.path.length === path.length ? quotas.limitsOf(root) : undefined;
+  if (limits === undefined) return false;
+  return znodes.allChildrenCount(node) < Math.max(limits.count, limits.countHardLimit);
 }

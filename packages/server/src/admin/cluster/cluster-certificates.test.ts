@@ -171,5 +171,8 @@ test('the headline has the level of a limit, as the exit code of status has', ()
   } as const;
   const cluster = { members, health: clusterHealth(members, survey.facts), nowMs: 0 };
   const { level, headline } = summaryText({ ...cluster, limits: [disk] }, 'en');
-  assert.deepEqual([level, headline], ['critical', 'All 3 members serve. A limit is near.']);
+  assert.deepEqual(
+    [level, headline],
+    ['critical', 'All 3 members serve. A limit is near: disk space.'],
+  );
 });

@@ -3,15 +3,25 @@ import { serverLimits } from '../../base/limits.ts';
 import type { Sample } from '../base/sample.ts';
 import type { MachineFigures } from '../metrics/machine-figures.ts';
 
+/** A znode with a long child list. */
+export interface WideParent {
+  /** Null if the visitor cannot read it. */
+  readonly path: string | null;
+  readonly children: number;
+  readonly bytes: number;
+  /** Whether the list nears `jute.maxbuffer`, and no quota of the znode allows that many. */
+  readonly isDue: boolean;
+}
+
 /**
  * Returns the resources of this member that can run out, the fullest first.
  *
- * @param largestParent the znode with the largest child list; null to leave it unnamed
+ * @param largestParent null to take the list of the sample
  */
 export function clusterLimits(
   numbers: Sample['numbers'],
   machine: MachineFigures,
-  largestParent: string | null,
+  largestParent: WideParent | null,
 ): ClusterLimit[] {
   const limits: ClusterLimit[] = [];
   const add = (kind: ClusterLimit['kind'], used = -1, max = -1, details = {}): void => {
@@ -30,9 +40,13 @@ export function clusterLimits(
   for (const { path, sizeBytes, freeBytes } of machine.disks) {
     add('disk', sizeBytes - freeBytes, sizeBytes, { path });
   }
-  add('childList', numbers.meerkat_largest_child_list_bytes, numbers.meerkat_max_buffer_bytes, {
-    path: largestParent,
-    children: numbers.meerkat_largest_child_list_znodes,
+  const { meerkat_largest_child_list_bytes: sampled, meerkat_max_buffer_bytes: buffer } = numbers;
+  const isDue = largestParent?.isDue ?? levelOf((sampled ?? 0) / (buffer ?? 1)) !== 'ok';
+  add('childList', largestParent?.bytes ?? sampled, buffer, {
+    // The server is not at risk: only a client that lists this znode can fail.
+    level: isDue ? 'warning' : 'ok',
+    path: largestParent?.path ?? null,
+    children: largestParent?.children ?? numbers.meerkat_largest_child_list_znodes,
   });
   const { meerkat_epoch_transactions_max: max = 0, meerkat_epoch_transactions_left: left = 0 } =
     numbers;

@@ -1,6 +1,7 @@
 import type { ClusterQuota, MemberMemory } from '@meerkat/api';
 import { worstLevel } from '@meerkat/api/text';
 import { quotasOf } from '@meerkat/engine';
+import { adminLimits } from '../base/limits.ts';
 import { levelOf } from './cluster-limits.ts';
 import type { SurveyedMember } from './survey.ts';
 
@@ -10,12 +11,16 @@ export function clusterQuotas(members: readonly SurveyedMember[]): ClusterQuota[
     const all = members.flatMap(({ state, figures }) => {
       const used = figures.get(`meerkat_${kind}_bytes`);
       const max = figures.get(`meerkat_${kind}_quota_bytes`);
-      return used === undefined || max === undefined ? [] : [{ state, used, max }];
+      const hasRefused = (figures.get('meerkat_memory_refused_writes') ?? 0) > 0;
+      return used === undefined || max === undefined ? [] : [{ state, used, max, hasRefused }];
     });
     const found =
       all.find(({ state }) => state === 'leader') ?? all.sort((a, b) => a.max - b.max)[0];
     if (found === undefined) return [];
-    return { kind, level: levelOf(found.used / found.max), used: found.used, max: found.max };
+    const { used, max, hasRefused } = found;
+    // A refused write leaves the size below the quota.
+    const isFull = used >= (hasRefused ? adminLimits.fullQuotaShare * max : max);
+    return { kind, level: levelOf(used / max), used, max, ...(isFull && { isFull }) };
   });
 }
 

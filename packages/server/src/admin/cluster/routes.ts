@@ -3,6 +3,7 @@ import {
   type ClusterCertificate,
   ClusterMember,
   ClusterQuery,
+  type ClusterQuota,
   ClusterSettings,
   type Cost,
   isSet,
@@ -43,7 +44,7 @@ import type { SampleFeed } from '../metrics/sample-feed.ts';
 import { clusterBackup } from './cluster-backup.ts';
 import { clusterCertificates } from './cluster-certificates.ts';
 import { clusterHealth } from './cluster-health.ts';
-import { clusterLimits } from './cluster-limits.ts';
+import { clusterLimits, type WideParent } from './cluster-limits.ts';
 import { clusterMemory, clusterQuotas } from './cluster-memory.ts';
 import { describeMembers } from './describe-members.ts';
 import { storageDirectory } from './member-storage.ts';
@@ -93,11 +94,12 @@ export class ClusterRoutes {
         isSet(query.fresh) ? this.#surveyor.fresh() : this.#surveyor.recent(),
         this.#largestParent(visitor),
       ]);
-      const [certificates, heavy] = await Promise.all([
+      const [certificates, heavy, quotas] = await Promise.all([
         this.#certificates(survey, visitor),
         this.#heavyClients(survey, visitor),
+        this.#quotas(survey, visitor),
       ]);
-      return { ...this.#describe(survey, parent, certificates), ...heavy };
+      return { ...this.#describe(survey, parent, certificates, quotas), ...heavy };
     });
     api.get('/cluster/settings', { schema: schemas.settings }, () => this.#settings.current());
     api.get('/cluster/storage', { schema: schemas.storage }, () => ({
@@ -164,9 +166,20 @@ export class ClusterRoutes {
     return all.map((each) => (each.kind === 'client' ? { ...each, subject: null } : each));
   }
 
-  async #largestParent(visitor: Visitor): Promise<string | null> {
+  async #largestParent(visitor: Visitor): Promise<WideParent | null> {
     if (this.#feed.latest().numbers.meerkat_largest_child_list_bytes === undefined) return null;
     return await inTime(this.#admin.main.ask('largestParent', visitor));
+  }
+
+  /** Looks for the largest subtree only if the data nears its quota. */
+  async #quotas({ members }: Survey, visitor: Visitor): Promise<ClusterQuota[]> {
+    const quotas = clusterQuotas(members);
+    const data = quotas.find(({ kind, level }) => kind === 'data' && level !== 'ok');
+    const largest = data && (await inTime(this.#admin.main.ask('largestSubtrees', visitor, 2)));
+    const largestSubtree = largest?.find(({ path }) => path !== '/')?.path;
+    return quotas.map((each) =>
+      each === data && largestSubtree ? { ...each, largestSubtree } : each,
+    );
   }
 
   /** Asks the members for their costs only if one of them has a client that takes much. */
@@ -178,8 +191,9 @@ export class ClusterRoutes {
 
   #describe(
     survey: Survey,
-    largestParent: string | null,
+    largestParent: WideParent | null,
     certificates: ClusterCertificate[],
+    quotas: ClusterQuota[],
   ): Cluster {
     const { settings } = this.#admin;
     const { facts } = survey;
@@ -208,7 +222,7 @@ export class ClusterRoutes {
         'en',
       ),
       limits: clusterLimits(this.#feed.latest().numbers, machineFigures(settings), largestParent),
-      quotas: clusterQuotas(survey.members),
+      quotas,
       memory: clusterMemory(survey.members),
       events: [...facts.events],
     };

@@ -9,6 +9,7 @@ import { memberPlaces } from '../../members/member-places.ts';
 import { bareReport, parseMntr } from '../../members/member-report.ts';
 import { factsOf } from '../../members/testing/member-facts.ts';
 import { clusterHealth } from './cluster-health.ts';
+import { clusterQuotas } from './cluster-memory.ts';
 import { describeMembers } from './describe-members.ts';
 import { confirmVoters } from './reliable-voters.ts';
 import { crossCheck, type Survey } from './survey.ts';
@@ -149,7 +150,7 @@ test('a waiting member gives its own reasons instead of a guess', () => {
     const members = describeMembers(survey);
     return healthText({ members, health: clusterHealth(members, survey.facts), nowMs: 0 }, 'en');
   };
-  assert.equal(textOf(false).detail, 'Why. 1 of 3 voters answers, 2 are needed.');
+  assert.equal(textOf(false).detail, '1 of 3 voters answers, 2 are needed. Why.');
   assert.deepEqual(textOf(true), {
     headline: 'zk1 does not seem to be part of the ensemble.',
     detail: 'Why.',
@@ -163,11 +164,11 @@ test('the health is explained in English and in Chinese', () => {
   assert.equal(cluster.health.level, 'critical');
   assert.deepEqual(healthText(cluster, 'en'), {
     headline: 'No leader for 12 s.',
-    detail: 'Start zk2 or zk3. 1 of 3 voters answers, 2 are needed.',
+    detail: '1 of 3 voters answers, 2 are needed. Start zk2 or zk3.',
   });
   assert.equal(
     healthText(cluster, 'zh').detail,
-    '请启动 zk2 或 zk3。3 个投票成员中有 1 个响应，需要 2 个。',
+    '3 个投票成员中有 1 个响应，需要 2 个。请启动 zk2 或 zk3。',
   );
 });
 
@@ -250,6 +251,27 @@ test('an observer that is far behind is a warning', () => {
   const { level, headline, detail } = summaryAt(20_000);
   assert.deepEqual([level, headline], ['warning', 'All 3 members serve, but zk3 is slow.']);
   assert.match(detail, /zk3 is 20,000 transactions behind/);
+});
+
+test('refused writes are the headline, and only while the quota is full', () => {
+  const headlineAt = (used: number, refused: number): string => {
+    const figures = {
+      meerkat_data_bytes: used,
+      meerkat_data_quota_bytes: 1000,
+      meerkat_memory_refused_writes: refused,
+    };
+    const survey = surveyOf([['leader', figures], 'follower', 'follower']);
+    const quotas = clusterQuotas(survey.members).map((each) => ({ ...each, largestSubtree: '/q' }));
+    return summaryText({ ...clusterOf(survey), quotas }, 'en').headline;
+  };
+  const refusal =
+    'Writes are refused: the data has filled its quota, and its largest subtree is /q. All 3 members serve.';
+  const near = 'All 3 members serve. A limit is near: the quota of the data.';
+  assert.deepEqual(
+    [headlineAt(995, 1), headlineAt(1001, 0), headlineAt(995, 0), headlineAt(900, 1)],
+    [refusal, refusal, near, near],
+  );
+  assert.equal(headlineAt(100, 1), 'All 3 members serve.');
 });
 
 test('members that Curator does not find are marked, and stay healthy and free to stop', () => {

@@ -2,7 +2,6 @@ import { type Clock, formatQuorumConfig, type Replica, type TimerListener } from
 import type { WordContext } from '../../four-letter-words/word-context.ts';
 import type { Log } from '../../logging/log.ts';
 import type { MemberFacts } from '../../members/member-facts.ts';
-import { waitOf } from '../../messages/wait-text.ts';
 import type { HttpPort } from '../base/admin-settings.ts';
 import { adminLimits } from '../base/limits.ts';
 import type { Sample } from '../base/sample.ts';
@@ -18,8 +17,8 @@ export interface MonitoredParts {
   readonly replica: Replica;
   readonly words: WordContext;
   readonly events: LastEvents;
-  /** See `MemberSasl`. */
-  readonly ticketProblem?: () => string | null;
+  /** See `waitOf`. */
+  readonly wait?: () => MemberFacts['wait'] | null;
   /** Its timers end with the server. */
   readonly clock: Clock;
   readonly log: Log;
@@ -97,7 +96,7 @@ export class Monitor implements TimerListener {
     const quorums = [member?.view.current, member?.view.lastSeen];
     const texts = quorums.flatMap((quorum) => (quorum ? formatQuorumConfig(quorum.config) : []));
     const { listener } = words.config;
-    const wait = waitOf(member, this.#parts.ticketProblem?.());
+    const wait = this.#parts.wait?.();
     return {
       ...(wait && { wait }),
       id: config.ensemble?.myId ?? 0,

@@ -150,7 +150,7 @@ test('a counter is reported by its share, or by the date of its end', () => {
 
 test('values and lists over half of jute.maxbuffer are named', () => {
   expect(checkSizes(tree, 1900));
-  expect(checkSizes(tree, 1000), /^warning.*\/value/, /^critical.*\/list/);
+  expect(checkSizes(tree, 1000), /^warning.*\/value/, /^warning.*\/list/);
 });
 
 test('an expiry of the last hour counts once, with the evidence of its own member', () => {
@@ -314,7 +314,7 @@ test("the child list and the zxid counter have the server's level, if it has one
     { kind: 'epoch', level: 'critical' },
   ];
   expect(await beside({ limits }, checkSizes(tree, 1000)), /^warning.*\/value/);
-  expect(await beside({ limits: [] }, checkSizes(tree, 1000)), /value/, /^critical.*\/list/);
+  expect(await beside({ limits: [] }, checkSizes(tree, 1000)), /value/, /^warning.*\/list/);
   const numbers = checkNumbers({ own: notAsked }, { ...tree, zxid: 2 ** 32 - 1 }, 99 * dayMs);
   expect(await beside({ limits }, numbers), /^critical the zxid counter/);
 });

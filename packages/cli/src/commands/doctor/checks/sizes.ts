@@ -7,15 +7,16 @@ import { thresholds } from './thresholds.ts';
 export function checkSizes(tree: TreeFigures | null, frameBytesMax: number): Finding[] {
   if (tree === null)
     return [skipped('there is no tree to measure', 'See the check of the data files.')];
-  const check = (what: string, { path, value }: Extreme): Finding => {
+  const check = (what: string, { path, value }: Extreme, worst = critical): Finding => {
     const share = value / frameBytesMax;
     const measured = `the largest ${what} is that of ${path}: ${bytesText(value)}, ${Math.round(100 * share)} % of jute.maxbuffer`;
     if (share <= thresholds.sizeWarningShare) return ok(measured);
-    const report = share <= thresholds.sizeCriticalShare ? warning : critical;
+    const report = share <= thresholds.sizeCriticalShare ? warning : worst;
     return report(measured, 'Split it, or raise jute.maxbuffer on all servers and clients.');
   };
   return [
     check('value', tree.largestValue),
-    assessed(check('list of children', tree.largestList), ofLimit('childList')),
+    // Only a client that lists that znode can fail.
+    assessed(check('list of children', tree.largestList, warning), ofLimit('childList')),
   ];
 }
