@@ -63,7 +63,7 @@ test('each cause of a wait has its own words and remedy', () => {
     [waitOf({ failure: 'ENOTFOUND' }), /does not resolve\. Correct the host/],
     [waitOf({ failure: 'EHOSTUNREACH' }), /\(EHOSTUNREACH\)\. Check the route/],
     [waitOf({ failure: 'closed' }), /closes it\. Look for a refusal/],
-    [waitOf({ failure: 'noReturn' }), /does not connect back\. Look for a frozen/],
+    [waitOf({ failure: 'noReturn' }), /does not connect back\. Check .* reach zk3:3888.* frozen/],
     [waitOf({}), /connected, but silent\. Look for a frozen/],
     [waitOf(voteOf(PeerState.leading, 1, 2, 3)), /leads \(heard 2 s ago\).*port, zk1:2888/],
     [waitOf({}, { leaderId: 2, phase: 'discovery' }), /an epoch of server 2.*port, zk2:2888/],

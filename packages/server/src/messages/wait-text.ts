@@ -267,9 +267,10 @@ function remedyOf(wait: LeaderWait, hasFiles: boolean): string[] {
 
 /** Returns the first of `remedies` that fits a voter. */
 function contactRemedy(voters: readonly VoterContact[], wait: LeaderWait): string[] {
+  const own = addressText(wait.view, wait.self.id, 'electionPort') || 'this member';
   const fitting = Object.entries(remedies).flatMap(([finding, remedy]) => {
     const ids = voters.filter((voter) => findingOf(voter, wait) === finding).map(({ sid }) => sid);
-    return ids.length === 0 ? [] : remedy(`server ${ids.join(' and server ')}`);
+    return ids.length === 0 ? [] : remedy(`server ${ids.join(' and server ')}`, own);
   });
   return fitting.slice(0, 1);
 }
@@ -293,8 +294,8 @@ const failures: ReadonlyMap<string, Finding> = new Map([
   ['dialling', 'dialling'],
 ] as const);
 
-/** The most definite findings come first. */
-const remedies: Partial<Record<Finding, (servers: string) => string>> = {
+/** The most definite findings come first. `own` is this member's election port. */
+const remedies: Partial<Record<Finding, (servers: string, own: string) => string>> = {
   refused: (servers) => `Start ${servers}, or open the election port there.`,
   unresolved: (servers) => `Correct the host of ${servers} in the server.N lines, or in DNS.`,
   closes: (servers) =>
@@ -303,6 +304,6 @@ const remedies: Partial<Record<Finding, (servers: string) => string>> = {
   timedOut: (servers) => `Check the machine of ${servers}, and the firewalls on the way.`,
   silent: (servers) =>
     `Look for a frozen process on ${servers}, and for a proxy or firewall that drops packets.`,
-  noReturn: (servers) =>
-    `Look for a frozen process on ${servers}. One that runs logs why it does not connect.`,
+  noReturn: (servers, own) =>
+    `Check that ${servers} can reach ${own}, and look there for a frozen process or a logged refusal.`,
 };
