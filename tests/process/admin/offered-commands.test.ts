@@ -132,6 +132,25 @@ test('the trial of a folder is a folder of its own', posix, async (t) => {
     assert.doesNotMatch((await whoami('local/clients/admin', `-server ${server} `)).stdout, /CN=/);
   });
 
+  await t.test(
+    'changes that its next start would undo are refused, with advice that works',
+    async () => {
+      for (const line of [
+        'certificates renew',
+        'certificates replace-authorities',
+        'member remove 1',
+      ]) {
+        const { code, stderr } = await meerkat(`${line} --folder cluster/local`);
+        assert.ok(code !== 0 && /cluster\/local is a trial/.test(stderr), stderr);
+      }
+      const { stderr } = await meerkat(
+        `backup enable ${join(cwd, 'tried')} --folder cluster/local`,
+      );
+      await paste(printed(stderr, /once, run: (.*)/), cwd);
+      assert.ok(existsSync(join(cwd, 'tried')));
+    },
+  );
+
   await t.test('a trial of 0.7.0 keeps its data', async () => {
     await first.close();
     renameSync(join(trial, 'zk1'), join(trial, '1'));

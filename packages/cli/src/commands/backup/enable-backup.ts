@@ -1,6 +1,7 @@
 import { existsSync } from 'node:fs';
 import { CliError } from '@meerkat/shell';
 import { runChange } from '../../base/change.ts';
+import { commandLine } from '../../base/command-line.ts';
 import { ExitCode } from '../../base/exit-codes.ts';
 import { storeAdvice } from '../../folder/advice.ts';
 import { changeSettings } from '../../folder/change-ensemble.ts';
@@ -10,6 +11,7 @@ import { changeFolder, openFolder, refresh } from '../../folder/open-folder.ts';
 import { memberResults } from '../../folder/results.ts';
 import { readSettings, settingOf, valuesOf } from '../../folder/settings-file.ts';
 import { readRevision } from '../../folder/settings-record.ts';
+import { refuseTrial } from '../../folder/trial.ts';
 
 const key = 'backup.store';
 
@@ -17,6 +19,8 @@ const key = 'backup.store';
 export function enableBackup(store: string, options: FolderOptions): Promise<void> {
   return runChange(options, async (change) =>
     changeFolder(await folderFor(store, options), change, async (folder) => {
+      const once = commandLine(['backup', 'now', folder.member(1, 'zoo.cfg')], { store });
+      refuseTrial(folder, 'turn the backup on', `To back it up once, run: ${once}`);
       await refresh(folder, change, false);
       const { members } = await folder.readManifest();
       const place = `into the zoo.cfg of each member in ${folder.path}`;

@@ -10,6 +10,7 @@ import {
 } from '../../folder/change-ensemble.ts';
 import type { IssuingOptions } from '../../folder/folder-options.ts';
 import { publish, refresh, runOnFolder } from '../../folder/open-folder.ts';
+import { refuseTrial } from '../../folder/trial.ts';
 import { waitForMembers } from '../../folder/wait-for-members.ts';
 
 /** The options of `meerkat certificates replace-authorities`. */
@@ -22,6 +23,7 @@ export interface RotationOptions extends IssuingOptions {
 export function runRenewal(options: IssuingOptions): Promise<void> {
   return runOnFolder(options, async (folder, change) => {
     const { print } = change;
+    refuseTrial(folder, 'renew the certificates', 'Restart it to get new ones');
     await refresh(folder, change, false);
     const manifest = await folder.readManifest();
     const expires = expiryAfter(options.days, await authoritiesOf(folder, manifest));
@@ -44,6 +46,7 @@ export function runRenewal(options: IssuingOptions): Promise<void> {
 export function runRotation(options: RotationOptions): Promise<void> {
   return runOnFolder(options, async (folder, change) => {
     const { print } = change;
+    refuseTrial(folder, 'replace the authorities', 'Try this on an ensemble of meerkat set-up');
     await refresh(folder, change, false);
     const next = await checkRotationStep(folder, options.days);
     change.mark();

@@ -7,12 +7,13 @@
  */
 import { existsSync } from 'node:fs';
 import { readFile, rename } from 'node:fs/promises';
-import { basename, dirname, join, resolve } from 'node:path';
+import { join } from 'node:path';
 import { createAuthorities, expiryAfter, readAuthorities } from '../../folder/authorities.ts';
 import { addressesOf, updateAddresses } from '../../folder/client-properties.ts';
 import { InitFolder, writePrivateFile } from '../../folder/init-folder.ts';
 import { type Manifest, type Member, superuser } from '../../folder/manifest.ts';
 import { writeMemberCertificates, writeToolProperties } from '../../folder/member-files.ts';
+import { folderOfTrial, trialName } from '../../folder/trial.ts';
 import { writeUserCertificate, writeUserDirectory } from '../../folder/user-files.ts';
 import type { EnsemblePlan } from './ensemble-plan.ts';
 
@@ -24,8 +25,7 @@ export interface Trial {
 
 /** Returns the trial of a folder, or that which the path names itself; null for any other path. */
 export function trialOf(path: string): Trial | null {
-  const parent = new InitFolder(dirname(resolve(path)));
-  const real = basename(path) === trialName && parent.hasManifest ? parent : new InitFolder(path);
+  const real = folderOfTrial(path) ?? new InitFolder(path);
   return real.hasManifest ? { real, trial: new InitFolder(join(real.path, trialName)) } : null;
 }
 
@@ -76,8 +76,6 @@ export async function writeTrial(
   await trial.writeManifest(manifest);
   return manifest;
 }
-
-const trialName = 'local';
 
 /** Each start issues new ones. */
 const certificateDays = 365;

@@ -3,6 +3,7 @@ import { DataDirectoryLock, DirectoryLockedError } from '@meerkat/server';
 import type { FolderOptions } from '../../folder/folder-options.ts';
 import { runOnFolder } from '../../folder/open-folder.ts';
 import { memberResults } from '../../folder/results.ts';
+import { refuseTrial } from '../../folder/trial.ts';
 import { MemberChange } from './member-change.ts';
 import { runningEnsemble } from './running-ensemble.ts';
 
@@ -22,6 +23,7 @@ export function runMemberChange(
 ): Promise<void> {
   const { days = 0, wait = 0 } = options;
   return runOnFolder(options, async (folder, change) => {
+    refuseTrial(folder, 'change the members', 'Try this on an ensemble of meerkat set-up');
     const ensemble = runningEnsemble(folder, change);
     const lock = change.isDryRun ? null : await lockOf(folder.path);
     try {
