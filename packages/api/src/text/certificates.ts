@@ -79,22 +79,22 @@ function groupFinding(group: Group, nowMs: number, language: Language): HealthFi
     return {
       en: pair(
         `The authority ${subjects} of ${members} ${end}.${effect.en}`,
-        'Replace it, for example with meerkat certificates replace-authorities.',
+        'Replace it, for example with `meerkat certificates replace-authorities`.',
       ),
       zh: pair(
         `${members} 的证书颁发机构 ${subjects} ${end}。${effect.zh}`,
-        '请更换它，例如使用 meerkat certificates replace-authorities。',
+        '请更换它，例如使用 `meerkat certificates replace-authorities`。',
       ),
     }[language];
   }
   return {
     en: pair(
       `A certificate of ${first.member} ${end}.${effect.en}`,
-      `Renew those of ${members} now, for example with meerkat certificates renew.`,
+      `Renew those of ${members} now, for example with \`meerkat certificates renew\`.`,
     ),
     zh: pair(
       `${first.member} 的证书${end}。${effect.zh}`,
-      `请立即续期 ${members} 的证书，例如使用 meerkat certificates renew。`,
+      `请立即续期 ${members} 的证书，例如使用 \`meerkat certificates renew\`。`,
     ),
   }[language];
 }

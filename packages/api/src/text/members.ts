@@ -125,7 +125,7 @@ function englishStopTexts(name: string, missing: string): StopTexts {
     noQuorum: ['no, a quorum needs it', `${no}: a quorum needs it to form.`],
     noEvidence: [
       'no, cannot check',
-      `${no}: the state of ${missing} cannot be checked from here. Ask the leader if it runs Meerkat, or run meerkat doctor.`,
+      `${no}: the state of ${missing} cannot be checked from here. Ask the leader if it runs Meerkat, or run \`meerkat doctor\`.`,
     ],
   };
 }
@@ -150,7 +150,7 @@ function chineseStopTexts(name: string, missing: string): StopTexts {
     noQuorum: ['不可以，选举需要它', `${no}：需要它才能达到法定人数。`],
     noEvidence: [
       '不可以，无法确认',
-      `${no}：无法从此处确认 ${missing} 的状态。如果领导者运行 Meerkat，请向它查询；否则请运行 meerkat doctor。`,
+      `${no}：无法从此处确认 ${missing} 的状态。如果领导者运行 Meerkat，请向它查询；否则请运行 \`meerkat doctor\`。`,
     ],
   };
 }
@@ -315,8 +315,8 @@ export function memberHint(
     stalled: { en: `${name} does not keep up.`, zh: `${name} 未能跟上集群。` },
     unreachable: { en: `${name} does not answer.`, zh: `${name} 没有响应。` },
     unknown: {
-      en: `${name} runs ZooKeeper, and server.${id} has no client address without TLS. meerkat doctor asks it with your certificate.`,
-      zh: `${name} 运行的是 ZooKeeper，且 server.${id} 没有非 TLS 的客户端地址。meerkat doctor 可用你的证书查询它。`,
+      en: `${name} runs ZooKeeper, and server.${id} has no client address without TLS. \`meerkat doctor\` asks it with your certificate.`,
+      zh: `${name} 运行的是 ZooKeeper，且 server.${id} 没有非 TLS 的客户端地址。\`meerkat doctor\` 可用你的证书查询它。`,
     },
   };
   return hints[state]?.[language] ?? null;

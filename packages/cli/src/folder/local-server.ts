@@ -187,7 +187,7 @@ export class LocalServer {
     const problem =
       failure instanceof NoAuthError
         ? `the identity in ${this.#connection().file} is no superuser. Correct it in the directory`
-        : `${reasonOf(failure).replace(/\.$/, '')}. Check meerkat status`;
+        : `${reasonOf(failure).replace(/\.$/, '')}. Check \`meerkat status\``;
     throw new Error(
       `Member ${this.#id} has these settings, but the ensemble has not recorded them: ${problem}, and run this command again. Until then, other folders and the backup may keep older settings`,
     );

@@ -11,6 +11,7 @@ import { askToStop, type StopQuestion } from '../../admin/ask-to-stop.ts';
 import { Members } from '../../admin/members.ts';
 import { type AdminOptions, ExitStatus, type StepDownOptions } from '../../admin/options.ts';
 import type { Report } from '../../admin/print-report.ts';
+import { completeCommands } from '../../base/command-line.ts';
 import { proseLines } from '../../base/terminal/prose.ts';
 import { findAdmin } from '../../lookup/find-admin.ts';
 
@@ -21,7 +22,7 @@ export async function stopReport(options: AdminOptions, question: StopQuestion):
   const admin = await findAdmin(options, permit ? 'change' : 'read', question.member === undefined);
   const member = await askToStop(new AdminClient(admin), question);
   const { safe, hasPermit, obstacle, hasExpired, hasUnusableFiles } = member.stop;
-  const sentences = [stopText(member, 'en').sentence];
+  const sentences = [completeCommands(stopText(member, 'en').sentence)];
   if ((obstacle !== undefined || hasExpired || hasUnusableFiles) && permit)
     sentences.push('To stop it anyway, pass --force.');
   if (safe && permit && isServing(member.state)) {

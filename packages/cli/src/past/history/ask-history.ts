@@ -5,6 +5,7 @@ import { parsePerms } from '@meerkat/client';
 import { asZxid, formatZxid, OpCode } from '@meerkat/protocol';
 import { type AdminClient, AdminError, type Query } from '../../admin/admin-client.ts';
 import { noAnswer } from '../../admin/members.ts';
+import { completeCommands } from '../../base/command-line.ts';
 import { cliLimits } from '../../base/limits.ts';
 import { printNote } from '../../base/run-operation.ts';
 import { stampJson } from '../../base/time-text.ts';
@@ -102,7 +103,7 @@ async function* changesFrom(first: Page, members: PastMembers, query: Query, isF
     const earlier = await earlierPage(members, page.client, query, beforeZxid);
     if (earlier === undefined) {
       const others = members.hasUnnamed ? ' Other members may have them: add them to --url.' : '';
-      const text = `${page.client.url} shows no transactions before ${page.missingBefore}.${others} ${page.hint}`;
+      const text = `${page.client.url} shows no transactions before ${page.missingBefore}.${others} ${completeCommands(page.hint ?? '')}`;
       yield { afterZxid: 0, beforeZxid, text };
       return;
     }
