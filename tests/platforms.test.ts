@@ -76,10 +76,9 @@ test('npm start goes on with a warning on a version of Node that is only unteste
 
 test('cmd.exe reaches the programs of npm start and npm test', () => {
   const { start, test: tests } = read('package.json').scripts ?? {};
-  // The only operator of cmd.exe is the `||` behind a command that it does not know. That must be
-  // a builtin of sh that is no program too, as `true.exe` of Git for Windows is.
-  for (const script of [start, tests])
-    assert.match(script ?? '', /^(unset [^&|<>^%]* \|\| )?node [\w./-]+$/);
+  for (const script of [start, tests]) assert.match(script ?? '', /^(exec )?node [\w./-]+$/);
+  // cmd.exe looks for a command in the working directory first.
+  assert.match(readFileSync(join(repositoryRoot, 'exec.cmd'), 'utf8'), /^@%\*\r?$/m);
 });
 
 test('in sh, the server of npm start gets the signals and the arguments', {

@@ -1,9 +1,8 @@
 // `npm start`: installs and builds if necessary, then runs a standalone server in this process, so
 // that signals and the exit code are those of the server.
 //
-// The script in package.json works in each shell. In sh, its function replaces the shell, because
-// dash passes no signal on. In cmd.exe, the part before `||` is one unknown command. The call comes
-// last because npm appends the arguments.
+// The script in package.json replaces the shell, because dash passes no signal on. For cmd.exe,
+// exec.cmd has that name.
 import { spawn } from 'node:child_process';
 import { join } from 'node:path';
 import { pathToFileURL } from 'node:url';

@@ -150,6 +150,11 @@ test('the account of meerkat ensemble is the superuser of each member', async (t
   const undo = await deleteBesideSecret(server, env);
   await succeed(`${undo} --apply`, env);
   assert.match(await succeed(`shell -server ${server} get /app/db`, env), /db1/);
+  const write = ['shell', '--bare', 'set', '/app/db', 'db1'];
+  const quiet = await runMeerkat(write, { env: { ...env, MEERKAT_SERVER: server } });
+  assert.deepEqual([quiet.code, quiet.stderr], [0, ''], 'a write does not name the ensemble');
+  const other = await runMeerkat(write, { env: { ...otherAccount(), MEERKAT_SERVER: server } });
+  assert.match(other.stderr, /^Ensemble: /);
   await closesAndLimits(t, server, env);
   for (const url of urls.split(' ')) await succeed(`member step-down --url ${url}`, env);
 });

@@ -2,6 +2,7 @@
  * The one lookup of an ensemble. A command uses the ensemble that an option names, else a variable,
  * else the user's default file, else the member on this machine. The first source wins.
  */
+import { localServers } from '@meerkat/protocol/node';
 import { nameEnsemble } from '../base/command-line.ts';
 import { firstSourceWith } from './address-sources.ts';
 import { isEnsembleFolder } from './client-file.ts';
@@ -15,7 +16,7 @@ export type Use = 'read' | 'change' | 'folder';
 
 /**
  * Returns the target of a command. A change says which ensemble it has found, unless it is
- * `isQuiet`.
+ * `isQuiet`, or the ensemble is one for development.
  *
  * @throws CliError with exit code 2
  */
@@ -37,13 +38,20 @@ export async function findTarget(
   await addThisMember(target);
   nameEnsemble({ options, variables: target.variables });
   if (use === 'read' || context.isQuiet) return target;
-  const {
-    server,
-    url,
-    name = folder ? `the folder ${folder}` : 'the default',
-  } = target.source ?? {};
-  noteOnce(`Ensemble: ${server ?? url ?? folder ?? 'that of this machine'}, from ${name}.`);
+  const { server, url, name = `the folder ${folder}` } = target.source ?? {};
+  const place = server ?? url ?? folder;
+  if (place !== undefined && !isForDevelopment(server))
+    noteOnce(`Ensemble: ${place}, from ${name}.`);
   return target;
+}
+
+/** Whether all addresses are those of this account's `npm start` or `meerkat ensemble`. */
+function isForDevelopment(server: string | undefined): boolean {
+  const own = localServers().flatMap(({ clientPort }) => [
+    `127.0.0.1:${clientPort}`,
+    `localhost:${clientPort}`,
+  ]);
+  return server?.split(',').every((address) => own.includes(address)) ?? false;
 }
 
 async function addThisMember(target: Target): Promise<void> {

@@ -126,7 +126,7 @@ function allChecks(
       : null;
   const tree = files?.tree ?? null;
   const remote = [
-    skipped('needs the files of a member', 'Run the doctor on its machine, as root.'),
+    skipped('needs the files of a member', 'Run the doctor on its machine, with its zoo.cfg.'),
   ];
   return {
     health: () => checkHealth(health),

@@ -3,10 +3,10 @@ import { Command } from 'commander';
 import { wholeNumber } from '../../base/argument-parsers.ts';
 
 const help = `
-Each member is a separate process with its own directory for zoo.cfg and data. Their logs are
-printed together, each line with the member that wrote it. A member that exits is restarted
-after one second, so you can kill one and watch how clients behave. A member is not restarted
-when it failed to start three times in a row or cannot use its configuration or data.
+Each member is a separate process with its own directory for zoo.cfg and data. Their warnings and
+changes of the leader are printed together. A member that exits is restarted after one second, so
+you can kill one and watch how clients behave. A member is not restarted when it failed to start
+three times in a row or cannot use its configuration or data.
 
 The data is kept, and the same command uses it again. For an ensemble on several machines,
 see docs/guides/production.md.
@@ -30,6 +30,7 @@ interface ParsedOptions {
   readonly observers: number;
   readonly folder: string;
   readonly port: number;
+  readonly verbose?: true;
 }
 
 /** `meerkat ensemble`: runs an ensemble for development on this machine. */
@@ -40,9 +41,10 @@ export function ensembleCommand(): Command {
     .option('-o, --observers <count>', 'number of observers', wholeNumber(0, 15), 0)
     .option('-f, --folder <folder>', 'directory for configurations and data', 'meerkat-ensemble')
     .option('-p, --port <port>', 'first port; 0 chooses free ports', wholeNumber(0, 65_535), 2181)
+    .option('--verbose', 'print the whole logs of the members')
     .addHelpText('after', help)
-    .action(async ({ members, observers, folder, port }: ParsedOptions) => {
+    .action(async (options: ParsedOptions) => {
       const { runEnsemble } = await import('./run-ensemble.ts');
-      process.exit(await runEnsemble({ members, observers, folder: resolve(folder), port }));
+      process.exit(await runEnsemble({ ...options, folder: resolve(options.folder) }));
     });
 }

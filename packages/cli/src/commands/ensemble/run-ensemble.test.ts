@@ -69,8 +69,7 @@ test('an ensemble restarts a killed member, keeps its data, and stops on a signa
   await first.until(/to connect, run: npx meerkat shell -server 127/);
   const [, urls = ''] = await first.until(/consoles: (.*)\n/);
   assert.equal(new Set(urls.split(' ')).size, 3);
-  const [, url = ''] = await first.until(/Console: (\S+)\n/);
-  assert.ok(urls.includes(url));
+  assert.doesNotMatch(first.output, /Meerkat listens|Console:|database loaded|election port/);
   const zk = await connect(connectString, { sessionTimeoutMs: 10_000 });
   await zk.create('/kept', 'yes');
   process.kill(Number(pid), 'SIGKILL');
@@ -82,7 +81,9 @@ test('an ensemble restarts a killed member, keeps its data, and stops on a signa
   assert.equal(await first.end(), 0);
   assert.match(first.output, /stopping all members[\s\S]*ensemble \| stopped\n/);
 
-  const second = new Run(t, args);
+  const second = new Run(t, [...args, '--verbose']);
+  const [, url = ''] = await second.until(/Console: (\S+)\n/);
+  assert.ok((await second.until(/consoles: (.*)\n/))[1]?.includes(url));
   const [, again = ''] = await second.until(/the ensemble is ready at (\S+)/);
   const reader = await connect(again, { sessionTimeoutMs: 10_000 });
   assert.equal(Buffer.from((await reader.getData('/kept')).data ?? []).toString(), 'yes');

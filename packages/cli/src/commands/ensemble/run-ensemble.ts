@@ -12,6 +12,8 @@ import { type PreparedEnsemble, prepareEnsemble } from './prepare-ensemble.ts';
 export interface RunEnsembleOptions extends EnsembleOptions {
   /** The first port; 0 chooses free ports. */
   readonly port: number;
+  /** Whether the whole logs of the members are printed. */
+  readonly verbose?: boolean;
 }
 
 /** Part of the log line of a member that serves clients. */
@@ -33,7 +35,7 @@ export async function runEnsemble(options: RunEnsembleOptions): Promise<number> 
     process.stderr.write(`${messageOf(error, options)}\n`);
     return 2;
   }
-  return new RunningEnsemble(ensemble).run();
+  return new RunningEnsemble(ensemble, options.verbose === true).run();
 }
 
 /** Supervises the processes and prints their logs. */
@@ -42,14 +44,16 @@ class RunningEnsemble {
   readonly #members: readonly MemberProcess[];
   readonly #stoppedForGood = new Set<number>();
   #isAnnounced = false;
+  #isReady = false;
   #exit: (code: number) => void = () => {};
 
-  constructor(ensemble: PreparedEnsemble) {
+  constructor(ensemble: PreparedEnsemble, isVerbose: boolean) {
     this.#ensemble = ensemble;
     this.#members = ensemble.plan.members.map((member) => {
       return new MemberProcess(member, {
         onLine: (id, line) => {
-          write(prefixOf(id), line);
+          const text = isVerbose ? line : briefText(line, this.#isReady);
+          if (text !== null) write(prefixOf(id), text);
           if (!this.#isAnnounced && line.includes(servingText)) void this.#announce();
         },
         onExited: (id, ending, restartMs) => this.#onMemberExited(id, ending, restartMs),
@@ -106,6 +110,7 @@ class RunningEnsemble {
       print(`cannot connect to the ensemble: ${error.message}`);
       return;
     }
+    this.#isReady = true;
     const pids = this.#members.map(({ id, pid }) => `${id}=${pid ?? 'none'}`).join(', ');
     print(`the ensemble is ready at ${connectString} (process ids: ${pids})`);
     print(`consoles: ${plan.members.map(({ consoleUrl }) => consoleUrl).join(' ')}`);
@@ -124,6 +129,16 @@ class RunningEnsemble {
     this.#stoppedForGood.add(id);
     if (this.#stoppedForGood.size === this.#members.length) this.#exit(1);
   }
+}
+
+/**
+ * Returns null for a routine line of a member. Warnings and errors stay, and so do the changes of
+ * the roles once the ensemble is ready.
+ */
+function briefText(line: string, isReady: boolean): string | null {
+  if (!/^([\d:.]+ INFO |Meerkat listens |Console: )/.test(line)) return line;
+  const end = line.indexOf(servingText);
+  return isReady && end >= 0 ? line.slice(0, end + servingText.length) : null;
 }
 
 function print(text: string): void {
