@@ -1,5 +1,5 @@
 // `npm run bench`: runs the benchmarks of this project. For options: `npm run bench -- --help`.
-// Each has a folder, and `shared/` has their common code. docs/internals/benchmarks.md lists them.
+// Each has a folder, and `shared/` has their common code. bench/README.md lists them.
 import { tmpdir } from 'node:os';
 import { resolve } from 'node:path';
 import { parseArgs } from 'node:util';
@@ -53,7 +53,7 @@ Scenarios (default: throughput):
   all         all of these
   failures    lost sessions, disconnects, time without writes and with two holders of a lock after
               faults, under three client libraries; beside the newest release and Java (Linux)
-  failures-page writes a summary of the saved failures into docs/internals/performance.md
+  failures-page writes a summary of the saved failures into bench/failures/results.md
   crowd       thousands of sessions under load and after faults, beside Java; writes its figures (Linux)
   crowd-idle  memory and processor time for 50,000 idle sessions, and a stopped follower (Linux)
   crowd-rules checks the clients of these two against Java's client, kazoo and Curator (Linux)
@@ -81,7 +81,7 @@ Options:
   --report-parts <a,b> measures only these parts of report, and keeps the others of the same day
   --failovers <n>      rounds of elections (10)
   --rows <a,b>         of failures, such as kill, leader-dead or leader-dead-6: see
-                       docs/internals/benchmarks.md; of recipes, such as Mutex;
+                       bench/README.md; of recipes, such as Mutex;
                        of zones: plain, observer, secure, one, many, lock, missed (all);
                        of crowd: reads, large, list, move, follower, leader, restart (all);
                        of tools: a row or an interface, such as deleteall or http (all)

@@ -1,9 +1,8 @@
 // Thousands of sessions on Meerkat and ZooKeeper in turns, under load and after faults.
-// docs/internals/benchmarks.md has the method.
+// bench/README.md has the method.
 import { readFileSync } from 'node:fs';
 import { systems } from '../failures/systems.mjs';
 import { choose } from '../shared/choose.mjs';
-import { describeMachine } from '../shared/pages.mjs';
 import { withDirectory } from '../shared/servers.mjs';
 import { writePages } from './page.mjs';
 import { idleRow, idleStopRow, rows } from './rows.mjs';
@@ -117,8 +116,7 @@ async function run(plans, settings, scenario) {
     }
   });
   console.log(`\n${formatResults(results, candidates, scenario)}`);
+  if (scenario === 'crowd-idle') return;
   if (settings.systems !== undefined || settings.only || settings.rows !== undefined) return;
-  const date = new Date().toISOString().slice(0, 10);
-  const command = `npm run bench -- ${process.argv.slice(2).join(' ')}`;
-  writePages(results, `Measured with \`${command}\` on ${date}, on\n${describeMachine()}.`);
+  writePages(results, `npm run bench -- ${process.argv.slice(2).join(' ')}`);
 }

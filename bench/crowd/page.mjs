@@ -1,7 +1,7 @@
 // Writes a summary of the figures of a run into docs/internals/performance.md and the READMEs.
-import { writeBlocks } from '../shared/pages.mjs';
+import { describeMachine, writeBlocks } from '../shared/pages.mjs';
 import { formatTable, rounded } from '../shared/table.mjs';
-import { idleRow, idleStopRow, rows } from './rows.mjs';
+import { rows } from './rows.mjs';
 import { configurationsOf, titleOf } from './tables.mjs';
 
 /** @import { Figures, Row } from './rows.mjs' */
@@ -12,39 +12,86 @@ import { configurationsOf, titleOf } from './tables.mjs';
  * @typedef {{ title: string, row: Row, own: Figures, java: Figures }} Pair
  */
 
-/** The configuration of the READMEs: plain sessions without a CPU limit. */
-const mainTitle = '10,000';
+/**
+ * The rows of the READMEs, with their labels in English and Chinese.
+ * @type {{ title: string, name: string, figureOf: (figures: Figures) => number, labels: string[] }[]}
+ */
+const headlines = [
+  { title: '10,000', name: 'reads', figureOf: rateOf, labels: ['Reads per second', '每秒读请求'] },
+  {
+    title: '10,000, TLS',
+    name: 'reads',
+    figureOf: rateOf,
+    labels: ['The same with TLS', '同上，启用 TLS'],
+  },
+  {
+    title: '10,000',
+    name: 'large',
+    figureOf: secondsOf,
+    labels: ['Seconds until each has read a value of 500 KB', '全部读完一个 500 KB 的值所需的秒数'],
+  },
+  {
+    title: '10,000, TLS',
+    name: 'large',
+    figureOf: secondsOf,
+    labels: ['The same with TLS', '同上，启用 TLS'],
+  },
+  {
+    title: '10,000',
+    name: 'restart',
+    figureOf: secondsOf,
+    labels: [
+      'Seconds until all are served after a restart of all members',
+      '所有成员重启后，全部恢复服务所需的秒数',
+    ],
+  },
+  {
+    title: '10,000',
+    name: 'leader',
+    figureOf: secondsOf,
+    labels: ['The same after `kill -9` of the leader', '同上，对 leader 执行 `kill -9` 之后'],
+  },
+  {
+    title: '10,000',
+    name: 'leader',
+    figureOf: ({ disconnects }) => disconnects,
+    labels: ['Clients of the other members that this disconnects', '其他成员上因此断开的客户端数'],
+  },
+];
 
 /**
- * Leaves a block as it is if its figures are missing.
  * @param {Result[]} results
- * @param {string} source the command, the date and the machine
+ * @param {string} command that has measured them
  */
-export function writePages(results, source) {
-  const pairs = pairsOf(results, rows);
-  const idle = pairsOf(results, [idleRow, idleStopRow]);
+export function writePages(results, command) {
+  const pairs = pairsOf(results);
+  const machine = describeMachine();
+  const source = `Measured on ${new Date().toISOString().slice(0, 10)}, on ${machine}:`;
   writeBlocks('docs/internals/performance.md', {
-    ...(pairs.length > 0 && { crowd: `${source}\n\n${tableOf(pairs)}` }),
-    ...(idle.length > 0 && { 'crowd-idle': `${source}\n\n${tableOf(idle)}` }),
+    crowd: `${source}\n\n\`\`\`sh\n${command}\n\`\`\`\n\n${tableOf(pairs)}`,
   });
-  writeHeadlines(pairs.filter(({ title }) => title === mainTitle));
+  writeHeadlines(pairs, machine);
 }
 
 /**
  * @param {Result[]} results
- * @param {readonly Row[]} wanted
  * @returns {Pair[]}
  */
-function pairsOf(results, wanted) {
+function pairsOf(results) {
   return configurationsOf(results).flatMap((title) => {
     const equal = results.filter(({ configuration }) => titleOf(configuration) === title);
-    return wanted.flatMap((row) => {
+    return rows.flatMap((row) => {
       const [own, java] = ['meerkat', 'java'].map(
         (name) => equal.find((one) => one.system === name && row.name in one.rows)?.rows[row.name],
       );
       return own && java ? [{ title, row, own, java }] : [];
     });
   });
+}
+
+/** @param {Figures} figures */
+function rateOf({ perSecond = Number.NaN }) {
+  return perSecond;
 }
 
 /** @param {Figures} figures */
@@ -88,42 +135,31 @@ function cellOf(figures, other) {
 
 /** @param {Figures} figures */
 function resultOf(figures) {
-  const { perSecond, p99Ms = 0, memberBytes, memberCores = [], doneMs } = figures;
+  const { perSecond, p99Ms = 0, doneMs } = figures;
   if (perSecond !== undefined) return `${rounded(perSecond)}/s, p99 ${rounded(p99Ms)} ms`;
-  if (memberBytes !== undefined) {
-    const megabytes = rounded(Math.max(...memberBytes) / 1e6);
-    return `${megabytes} MB, ${rounded(Math.max(...memberCores))} cores`;
-  }
   return doneMs === undefined ? '∞' : `${rounded(secondsOf(figures))} s`;
 }
 
-/** @param {Pair[]} main */
-function writeHeadlines(main) {
-  const [reads, leader] = ['reads', 'leader'].map((name) =>
-    main.find(({ row }) => row.name === name),
-  );
-  if (reads === undefined || leader === undefined) return;
-  const figures = [
-    [reads.java, reads.own].map(({ perSecond = Number.NaN }) => perSecond),
-    [leader.java, leader.own].map(secondsOf),
-    [leader.java, leader.own].map(({ disconnects }) => disconnects),
-  ];
-  const pages = {
-    'README.md': [
-      `${mainTitle} clients, without TLS`,
-      'Reads per second',
-      'Seconds until all are served after `kill -9` of the leader',
-      'Clients of the other members that this disconnects',
-    ],
-    'README.zh-CN.md': [
-      `${mainTitle} 个客户端，不启用 TLS`,
-      '每秒读请求',
-      '对 leader 执行 `kill -9` 后，全部恢复服务所需的秒数',
-      '其他成员上因此断开的客户端数',
-    ],
-  };
-  for (const [path, [title = '', ...labels]] of Object.entries(pages)) {
-    const lines = figures.map((row, index) => [labels[index] ?? '', ...row.map(rounded)]);
-    writeBlocks(path, { crowd: formatTable([title, 'ZooKeeper', 'Meerkat'], lines) });
+/**
+ * @param {Pair[]} pairs
+ * @param {string} machine
+ */
+function writeHeadlines(pairs, machine) {
+  const figures = headlines.map(({ title, name, figureOf }) => {
+    const pair = pairs.find((one) => one.title === title && one.row.name === name);
+    return pair && [pair.java, pair.own].map((one) => rounded(figureOf(one)));
+  });
+  if (figures.includes(undefined)) return;
+  const pages = /** @type {const} */ ([
+    ['README.md', 'Three members, 10,000 clients', `From one run on ${machine}.`],
+    ['README.zh-CN.md', '三个成员，10,000 个客户端', `数据来自同一次运行。测试环境：${machine}。`],
+  ]);
+  for (const [language, [path, head, source]] of pages.entries()) {
+    const lines = headlines.map(({ labels }, at) => [
+      labels[language] ?? '',
+      ...(figures[at] ?? []),
+    ]);
+    const table = formatTable([head, 'ZooKeeper', 'Meerkat'], lines);
+    writeBlocks(path, { crowd: `${table}\n\n${source}` });
   }
 }

@@ -131,7 +131,8 @@ async function watchCrowd(program, serverPort, fault) {
   gate.close();
   // The last byte of an address is the number of its session, from 1.
   const thirds = gate.attempts.map(
-    (address) => Math.floor((Number(address.split('.')[3]) - 1) / memberCount / 2) % libraries.length,
+    (address) =>
+      Math.floor((Number(address.split('.')[3]) - 1) / memberCount / 2) % libraries.length,
   );
   return endsMs.map((endMs, index) => ({
     endMs,

@@ -1,5 +1,5 @@
 // Causes the same faults for Meerkat, its newest release and ZooKeeper, and counts the harm to
-// their clients. docs/internals/benchmarks.md has the method.
+// their clients. bench/README.md has the method.
 import { join } from 'node:path';
 import { choose } from '../shared/choose.mjs';
 import { writeBlocks } from '../shared/pages.mjs';
@@ -51,5 +51,5 @@ export async function failuresPage(settings) {
       `Cannot write the page: ${settings.results} lacks trials. Run npm run bench -- failures --systems ${system}${rows}`,
     );
   }
-  writeBlocks('docs/internals/performance.md', { failures: formatSummary(results, situations) });
+  writeBlocks('bench/failures/results.md', { failures: formatSummary(results, situations) });
 }

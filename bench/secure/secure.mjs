@@ -1,5 +1,5 @@
 // Compares the ensemble of `meerkat init` with ZooKeeper and etcd, and writes the figures into
-// docs/internals/performance.md and the READMEs. Linux only.
+// docs/internals/performance.md. Linux only.
 import { buildEtcd } from '../shared/etcd.mjs';
 import { describeMachine, writeBlocks } from '../shared/pages.mjs';
 import { timesOf } from '../shared/process-times.mjs';
@@ -49,7 +49,6 @@ npm run bench -- ${process.argv.slice(2).join(' ')}
   console.log(`\n${method}\n\n${tableWithRatios(speeds)}\n\n${tableOfCosts(speeds)}\n`);
   if (names.length < allNames.length || settings.warmUpSeconds === 0) return;
   writeBlocks('docs/internals/performance.md', { secure: `${method}\n\n${summaryOf(speeds)}` });
-  writeHeadlines(speeds, machine, settings);
 }
 
 /**
@@ -148,29 +147,6 @@ function tableOfCosts({ get, set }) {
     return [label, fixed(other, 1), fixed(own / other, 2)];
   });
   return formatTable(['Processor time of', 'µs', 'Secure Meerkat / that'], rows);
-}
-
-/**
- * @param {Speeds} speeds
- * @param {string} machine
- * @param {BenchSettings} settings
- */
-function writeHeadlines(speeds, machine, { connections }) {
-  const pages = {
-    'README.md': [
-      `Measured on three members with TLS, and ${connections} connections that send one request at a time:\n${machine}.`,
-      'Reads per second',
-      'Durable writes per second',
-    ],
-    'README.zh-CN.md': [
-      `以下为启用 TLS 的三个成员的实测结果，${connections} 个连接，每个连接一次发送一个请求。测试环境：\n${machine}。`,
-      '每秒读请求',
-      '每秒持久化写请求',
-    ],
-  };
-  for (const [path, [method, ...labels]] of Object.entries(pages)) {
-    writeBlocks(path, { secure: `${method}\n\n${roundedTable(speeds, labels)}` });
-  }
 }
 
 /**

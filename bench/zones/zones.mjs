@@ -1,10 +1,10 @@
 // Compares Meerkat, with and without `earlyCommits`, with ZooKeeper where users run them: in three
-// zones, on network disks. Writes the figures into docs/internals/performance.md and the READMEs.
+// zones, on network disks. Writes the figures into docs/internals/performance.md.
 import { clearFactor, describeMachine, writeBlocks } from '../shared/pages.mjs';
 import { withDirectory } from '../shared/servers.mjs';
 import { alternateRounds } from '../shared/side-by-side.mjs';
 import { fixed, formatTable, median, rounded, whole } from '../shared/table.mjs';
-import { startPlain, startSecure, startZones, syncMs } from './ensembles.mjs';
+import { startPlain, startSecure, startZones } from './ensembles.mjs';
 import { measureHandovers, measureMisses, measureWrites } from './loads.mjs';
 
 /** @import { BenchSettings } from '../run.mjs' */
@@ -64,7 +64,6 @@ npm run bench -- ${process.argv.slice(2).join(' ')}
   console.log(`\n${method}\n\n${tables.format()}\n`);
   if (settings.systems !== undefined || settings.rows !== undefined) return;
   writeBlocks('docs/internals/performance.md', { zones: `${method}\n\n${tables.summary()}` });
-  writeHeadlines(tables.headline);
 }
 
 /**
@@ -127,8 +126,6 @@ class Tables {
   #rows = { rates: [], times: [], handovers: [], misses: [] };
   /** The rows of the page, by figure. @type {Map<string, string[][]>} */
   #summary = new Map();
-  /** The writes per second of one client on the secure ensemble, at the shortest round trip. */
-  headline = /** @type {number[]} */ ([]);
 
   /**
    * @param {SystemName[]} names
@@ -162,7 +159,6 @@ class Tables {
     this.#summarizeCosts(`median of a write in ms, ${clients}`, labels, medians);
     this.#summarizeCosts(`p99 of a write in ms, ${clients}`, labels, p99s);
     this.#summarizeCosts(`processor time of a write in µs, ${clients}`, labels, costs);
-    if (labels[0] === 'secure' && this.headline.length === 0) this.headline = rates;
   }
 
   /**
@@ -266,18 +262,4 @@ class Tables {
       base === undefined || at === 0 ? whole(rate) : `${whole(rate)} (${fixed(rate / base, 2)})`,
     );
   }
-}
-
-/** @param {number[]} rates */
-function writeHeadlines(rates) {
-  const [java, meerkat, early] = rates.map(rounded);
-  const link = '[`earlyCommits`](docs/reference/guarantees.md#early-commits)';
-  const [roundTripMs] = roundTripsMs;
-  writeBlocks('README.md', {
-    zones: `With a simulated round trip of ${roundTripMs} ms between the members and ${syncMs} ms for a sync, one client of a follower makes ${java} writes per second on ZooKeeper,
-${meerkat} on Meerkat, and ${early} with ${link}.`,
-  });
-  writeBlocks('README.zh-CN.md', {
-    zones: `模拟成员之间 ${roundTripMs} ms 的往返时间和 ${syncMs} ms 的磁盘同步时间时，连接 follower 的单个客户端每秒写入次数为：ZooKeeper ${java}，Meerkat ${meerkat}，启用 ${link} 后 ${early}。`,
-  });
 }
