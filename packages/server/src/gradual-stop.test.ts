@@ -12,10 +12,14 @@ interface Others {
   readonly seesMoves?: boolean;
   /** Until when each client has a pending write, ms. */
   readonly writesUntilMs?: number;
+  readonly timeoutMs?: number;
+  /** Whether the sessions end as soon as their connections are closed. */
+  readonly sessionsEnd?: boolean;
 }
 
 /** Stops a member whose clients pause for half a second, and then queue at the others. */
-function stop(count: number, { admitMs, seesMoves = true, writesUntilMs = 0 }: Others) {
+function stop(count: number, others: Others) {
+  const { admitMs, seesMoves = true, writesUntilMs = 0, timeoutMs = 10_000, sessionsEnd } = others;
   const clock = new ManualClock();
   const startMs = clock.monotonicMs();
   const now = (): number => clock.monotonicMs() - startMs;
@@ -33,6 +37,8 @@ function stop(count: number, { admitMs, seesMoves = true, writesUntilMs = 0 }: O
       result.longestMoveMs = Math.max(result.longestMoveMs, busyUntilMs - now());
     },
     hasMoved: (client: number) => (movedMs.get(client) ?? Infinity) <= now(),
+    hasEnded: (client: number) => sessionsEnd === true && movedMs.has(client),
+    timeoutMsOf: () => timeoutMs,
     onStep: (isLast: boolean) => {
       if (isLast) result.tookMs = now();
     },
@@ -67,6 +73,15 @@ test('clients move as fast as the others admit them, and none waits for long', (
 test('a member stops if no client moves, and if all would take too long', () => {
   assert.equal(stop(5000, { admitMs: Infinity }).tookMs, moveMsMax);
   assert.equal(stop(50_000, { admitMs: 10 }).tookMs, durationMsMax);
+});
+
+test('if all members stop, each does so before the leader can expire its short sessions', () => {
+  const { tookMs, closed } = stop(5000, { admitMs: Infinity, timeoutMs: 4000 });
+  assert.deepEqual([tookMs, closed.length], [2000, underWayMin]);
+});
+
+test('sessions that end do not count as moves', () => {
+  assert.equal(stop(50_000, { admitMs: Infinity, sessionsEnd: true }).tookMs, moveMsMax);
 });
 
 test('a client gets the answers to its pending writes, for a limited time', () => {

@@ -8,7 +8,8 @@ import { serverLimits } from './base/limits.ts';
  *
  * As many clients are under way as have moved lately, so their number grows until a move takes
  * that long. The history shows the moves. The last clients are left to the stop itself, and so are
- * all if none moves: the other members may be stopping too.
+ * all if none moves: the other members may be stopping too. That has to show before the leader
+ * expires a client that is under way, whose last ping can be a third of its timeout old.
  */
 export class GradualStop<Client> implements TimerListener {
   readonly #clock: Clock;
@@ -36,7 +37,7 @@ export class GradualStop<Client> implements TimerListener {
     const nowMs = this.#clock.monotonicMs();
     this.#followMoves(nowMs);
     const room = Math.max(gradualStop.underWayMin, this.#movesMs.length) - this.#underWay.size;
-    const isLate = nowMs >= Math.min(this.#endMs, this.#lastMoveMs + gradualStop.moveMsMax);
+    const isLate = nowMs >= Math.min(this.#endMs, this.#lastMoveMs + this.#patienceMs);
     const areFew = this.#served.length + this.#underWay.size <= gradualStop.lastClientsMax;
     if (areFew || this.#served.length <= room || isLate || !this.#host.seesMoves())
       return this.#host.onStep(true);
@@ -49,13 +50,20 @@ export class GradualStop<Client> implements TimerListener {
     this.#clock.startTimer(gradualStop.stepMs, this, 0);
   }
 
+  /** The time without a move after which the member stops. */
+  get #patienceMs(): number {
+    const timeoutsMs = Array.from(this.#underWay.keys(), (one) => this.#host.timeoutMsOf(one));
+    return Math.min(gradualStop.moveMsMax, Math.min(...timeoutsMs) / 2);
+  }
+
   #followMoves(nowMs: number): void {
     this.#movesMs = this.#movesMs.filter((ms) => ms > nowMs - gradualStop.windowMs);
     for (const [client, { sinceMs }] of this.#underWay) {
       const hasMoved = this.#host.hasMoved(client);
       if (hasMoved) this.#movesMs.push(nowMs);
       if (hasMoved) this.#lastMoveMs = nowMs;
-      if (hasMoved || nowMs - sinceMs >= gradualStop.moveMsMax) this.#underWay.delete(client);
+      if (hasMoved || this.#host.hasEnded(client) || nowMs - sinceMs >= gradualStop.moveMsMax)
+        this.#underWay.delete(client);
     }
   }
 
@@ -77,8 +85,11 @@ export interface StoppingMember<Client> {
   stopReading(client: Client): void;
   hasPendingWrites(client: Client): boolean;
   close(client: Client): void;
-  /** Whether the session of a client is at another member, or has ended. */
+  /** Whether the session of a client is at another member. */
   hasMoved(client: Client): boolean;
+  /** Whether the session of a client is closed or has expired. */
+  hasEnded(client: Client): boolean;
+  timeoutMsOf(client: Client): number;
   /** @param isLast whether the member is to stop now */
   onStep(isLast: boolean): void;
 }

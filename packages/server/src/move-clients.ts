@@ -24,8 +24,9 @@ export function moveClients(
       stopReading: ({ connection }) => network.setReading(connection.id, false),
       hasPendingWrites: ({ connection }) => connection.pendingWrites > 0,
       close: ({ connection }) => intake.close(connection, 'the member stops'),
-      hasMoved: ({ session }) =>
-        session.hasMoved || state.sessions.get(session.idHi, session.idLo) === undefined,
+      hasMoved: ({ session }) => session.hasMoved,
+      hasEnded: ({ session }) => state.sessions.get(session.idHi, session.idLo) === undefined,
+      timeoutMsOf: ({ connection }) => connection.sessionTimeoutMs,
       onStep,
     },
     clients,

@@ -12,6 +12,7 @@ import { httpPorts } from './admin/http-ports.ts';
 import { LastEvents } from './admin/sampling/last-events.ts';
 import type { AuditLog } from './audit/audit-log.ts';
 import { hasUsersOfInit } from './base/init-certificates.ts';
+import { serverLimits } from './base/limits.ts';
 import { Turn } from './base/turn.ts';
 import { CertificateBlocks } from './certificate-blocks.ts';
 import type { ServerConfig } from './configuration/settings/server-config.ts';
@@ -391,6 +392,9 @@ export class Server implements RunningServer {
       },
       refuses: (connection) => this.#blocks.refuses(connection),
       isCongested: () => this.#isCongested(),
+      hasTlsBacklog: () =>
+        this.#listener.tlsArrivals.size + (this.#tls?.handshakeCount ?? 0) >=
+        serverLimits.tlsArrivals.perThreadMax,
       takeRequestUnits: () => this.#listener.tlsArrivals.takeRequestUnits(),
       handshakeTimeoutMs: this.#config.listener.handshakeTimeoutMs,
       onClosed: (connection) => this.#listener.onClosed(connection),

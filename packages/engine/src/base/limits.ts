@@ -630,5 +630,12 @@ export const auditLimits = {
   lineBytes: 160,
 } as const;
 
-/** The frames with which a client returns: handshake, sign-in, watches, and a few requests. */
-export const admissionFramesMax = 8;
+/** The requests that need no `RequestAllowance`. */
+export const allowanceLimits = {
+  /** The frames with which a client returns: handshake, sign-in, watches, and a few requests. */
+  firstFrames: 8,
+  /** The part of its timeout that a client waits without any answer. It leaves at two thirds. */
+  silentShare: 0.5,
+  /** The interval of the search for such clients, ms. */
+  searchMs: 200,
+} as const;

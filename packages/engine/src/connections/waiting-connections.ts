@@ -15,6 +15,8 @@ export class WaitingConnections {
   /** Those of `ready`, and of long requests. Each kind has its own, so neither can take all. */
   readonly readyAllowance: RequestAllowance;
   readonly longAllowance: RequestAllowance;
+  /** They also wait in `ready` or for a long request, and need no allowance for their next turn. */
+  readonly exempt: Set<ClientConnection> = new Set();
   /** Whether the connection that runs came from `takeLong`. */
   isServingLong = false;
   /** Cost of the long requests of this turn. */
@@ -67,6 +69,12 @@ export class WaitingConnections {
     return this.#long.get(keyOf(connection))?.has(connection) === true;
   }
 
+  /** The connections that wait in `ready` or for a long request. */
+  *rationed(): Generator<ClientConnection> {
+    yield* this.ready;
+    for (const connections of this.#long.values()) yield* connections;
+  }
+
   /** Removes and returns the next such connection that has room for its reply. */
   takeLong(): ClientConnection | undefined {
     const key = this.#nextKey();
@@ -83,6 +91,12 @@ export class WaitingConnections {
   forget(connection: ClientConnection): void {
     this.ready.delete(connection);
     this.blocked.delete(connection);
+    this.exempt.delete(connection);
+    this.removeLong(connection);
+  }
+
+  /** Removes a connection from those with a long request. */
+  removeLong(connection: ClientConnection): void {
     for (const key of [connection.address, begunAnswers]) {
       const connections = this.#long.get(key);
       if (connections?.delete(connection) && connections.size === 0) this.#long.delete(key);
@@ -90,8 +104,9 @@ export class WaitingConnections {
   }
 
   #nextKey(): string | undefined {
-    if (this.#long.size === 0 || this.longAllowance.isSpent) return undefined;
-    if (this.#unsent.isFull) return this.#long.has(begunAnswers) ? begunAnswers : undefined;
+    if (this.#long.size === 0) return undefined;
+    if (this.#unsent.isFull || this.longAllowance.isSpent)
+      return this.#long.has(begunAnswers) ? begunAnswers : undefined;
     for (const key of this.#long.keys()) if (this.#unsent.hasRoomAt(key)) return key;
     return undefined;
   }

@@ -18,9 +18,11 @@
  * - The requests of a client that floods the server wait for their quota (`FairService`).
  *
  * While a crowd waits for its TLS handshakes, requests get only a `RequestAllowance`. The first
- * ones of a connection need none: they sign in and set watches, which is part of the admission.
+ * short ones of a connection need none: they sign in and set watches, which is part of the
+ * admission. Nor does a client that is about to leave for lack of an answer. The C client does not
+ * ping while it waits, and Java's does not while it sends.
  */
-import { admissionFramesMax } from '../base/limits.ts';
+import { allowanceLimits } from '../base/limits.ts';
 import { isPing } from '../connections/backlog.ts';
 import { type ClientConnection, ConnectionPhase } from '../connections/client-connection.ts';
 import type { DispatchHost } from './dispatch-host.ts';
@@ -31,6 +33,8 @@ export class TurnOrder {
   readonly #host: DispatchHost;
   readonly #flow: RequestFlow;
   readonly #waiting: WaitingRequests;
+  /** Monotonic time of the next search for clients that are about to leave, ms. */
+  #searchMs = Number.NEGATIVE_INFINITY;
 
   constructor(host: DispatchHost, flow: RequestFlow, waiting: WaitingRequests) {
     this.#host = host;
@@ -63,6 +67,7 @@ export class TurnOrder {
     if (isHolding) return;
     this.#unblock();
     turn.renew();
+    if (queues.awaitsAllowance || queues.exempt.size > 0) this.#serveExempt();
     for (const connection of queues.ready) {
       if (queues.readyAllowance.isSpent) break;
       queues.ready.delete(connection);
@@ -115,8 +120,31 @@ export class TurnOrder {
   #hasTurn(connection: ClientConnection): boolean {
     const { turn, queues } = this.#host;
     if (turn.isSpent) return false;
-    if (queues.readyAllowance.isLimited) return connection.stats.received < admissionFramesMax;
-    return queues.ready.size === 0;
+    return queues.readyAllowance.isLimited ? isNew(connection) : queues.ready.size === 0;
+  }
+
+  #serveExempt(): void {
+    const { clock, turn, queues, unsent } = this.#host;
+    if (queues.awaitsAllowance && clock.nowMs >= this.#searchMs) this.#findSilenced(clock.nowMs);
+    for (const connection of queues.exempt) {
+      const isLong = queues.hasLong(connection);
+      if (isLong && !unsent.hasRoomAt(connection.address)) continue;
+      queues.exempt.delete(connection);
+      queues.removeLong(connection);
+      if (isLong) this.#serveLong(connection);
+      else if (queues.ready.delete(connection)) this.#serve(connection);
+      if (turn.isSpent) break;
+    }
+  }
+
+  #findSilenced(nowMs: number): void {
+    const { queues } = this.#host;
+    this.#searchMs = nowMs + allowanceLimits.searchMs;
+    for (const connection of queues.rationed()) {
+      const { stats, openedMs, sessionTimeoutMs } = connection;
+      const silentMs = nowMs - Math.max(stats.lastResponseMs, openedMs);
+      if (silentMs >= sessionTimeoutMs * allowanceLimits.silentShare) queues.exempt.add(connection);
+    }
   }
 
   #serve(connection: ClientConnection): void {
@@ -159,8 +187,10 @@ export class TurnOrder {
 
   #enqueue(connection: ClientConnection): void {
     if (connection.phase === ConnectionPhase.closed) return;
-    const { ready, blocked } = this.#host.queues;
+    const { ready, blocked, exempt, readyAllowance } = this.#host.queues;
     (this.#isBlocked(connection) ? blocked : ready).add(connection);
+    if (readyAllowance.isLimited && isNew(connection) && !connection.isStalled)
+      exempt.add(connection);
   }
 
   #unblock(): void {
@@ -193,6 +223,10 @@ export class TurnOrder {
   #isBlocked(connection: ClientConnection): boolean {
     return this.#isHeld(connection) || this.#host.unsent.isBlocking(connection);
   }
+}
+
+function isNew({ stats }: ClientConnection): boolean {
+  return stats.received < allowanceLimits.firstFrames;
 }
 
 function hasBacklog({ backlog }: ClientConnection): boolean {

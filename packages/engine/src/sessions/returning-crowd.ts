@@ -17,7 +17,7 @@ export class ReturningCrowd {
 
   /**
    * Counts a client that has shown the password of a live session to this member.
-   * @param waitedMs the time from the accept of its connection to its connect request
+   * @param waitedMs the time that its connection has waited for this member
    */
   onResumed(waitedMs: number, nowMs: number): void {
     const { waitedMsMin, countedMs, crowdMsMin, crowdMsMax } = crowdLimits;

@@ -33,6 +33,8 @@ export class ClientConnection {
   readonly portKind: PortKind;
   /** When the port has accepted it, monotonic ms; undefined for a stream within this process. */
   readonly acceptedMs: number | undefined;
+  /** The time from then until it was opened, ms. */
+  readonly queuedMs: number;
   phase: Phase = Phase.firstBytes;
   /** Number of bytes until the phase ends. */
   missingBytes = 4;
@@ -51,6 +53,7 @@ export class ClientConnection {
     this.address = peer.address;
     this.port = peer.port;
     this.acceptedMs = peer.acceptedMs;
+    this.queuedMs = peer.queuedMs ?? 0;
     this.portKind = peer.portKind;
   }
 }
@@ -58,6 +61,7 @@ export class ClientConnection {
 /** The origin of a connection. */
 export type ClientPeer = Pick<ClientConnection, 'address' | 'port' | 'portKind'> & {
   readonly acceptedMs?: number | undefined;
+  readonly queuedMs?: number;
 };
 
 /** Receives the events of the streams of all connections. */

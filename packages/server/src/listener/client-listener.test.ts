@@ -13,8 +13,9 @@ import { Turn } from '../base/turn.ts';
 import { emptyDraft } from '../configuration/settings/draft.ts';
 import type { ClientPortConfig } from '../configuration/settings/server-config.ts';
 import { silentLog } from '../logging/log.ts';
-import { ClientListener } from './client-listener.ts';
+import { ClientListener, type TlsLayer } from './client-listener.ts';
 import { type ClientEvents, type ClientInfo, NodeNetwork } from './node-network.ts';
+import { SocketStream } from './socket-stream.ts';
 
 const word = Buffer.from('ruok').readInt32BE(0);
 const longWord = Buffer.from('cons').readInt32BE(0);
@@ -74,6 +75,7 @@ async function setUp(
   t: TestContext,
   changes: Partial<ClientPortConfig> = {},
   descriptors?: number,
+  tls: TlsLayer | null = null,
 ): Promise<Bench> {
   const recorder = new Recorder();
   const clock = new ManualClock();
@@ -95,9 +97,9 @@ async function setUp(
     onUnexpectedTls: (connection) => listener.onUnexpectedTls(connection),
   });
   const config = { ...emptyDraft().server.listener, host: '127.0.0.1', ...changes };
-  const listener = new ClientListener(config, network, clock, silentLog, null, descriptors);
+  const listener = new ClientListener(config, network, clock, silentLog, tls, descriptors);
   await listener.listen();
-  const port = portOf(listener);
+  const port = listener.portOf('secureClient') ?? portOf(listener);
   const clients: Socket[] = [];
   t.after(() => {
     listener.close();
@@ -406,12 +408,41 @@ async function freePort(): Promise<number> {
   return port;
 }
 
-test('the replica learns how long ago the connection of a client was accepted', async (t) => {
+test('the time before a client sends its request does not count as a wait for the server', async (t) => {
   const { recorder, network, clock, client } = await setUp(t);
   const socket = await client();
   while (network.connections.size === 0) await new Promise((resolve) => setImmediate(resolve));
   clock.advance(700);
   socket.write(handshake(8));
   await recorder.until('opened 1 127.0.0.1');
-  assert.equal(recorder.waitedMs, 700);
+  assert.equal(recorder.waitedMs, 0);
+});
+
+/** A secure port whose threads have no room until the test gives it. It adds no TLS. */
+async function setUpFullThreads(t: TestContext, maxClientCnxns: number) {
+  const accept = (socket: Socket): SocketStream => new SocketStream(socket);
+  const tls = { isDropping: false, hasRoom: false, descriptors: 0, accept };
+  const secure = { host: '127.0.0.1', port: 0 };
+  return { tls, ...(await setUp(t, { secure, maxClientCnxns }, undefined, tls)) };
+}
+
+test('the replica learns how long a TLS client has waited for a thread', async (t) => {
+  const { tls, recorder, listener, clock, client } = await setUpFullThreads(t, 0);
+  const socket = await client();
+  while (listener.tlsArrivals.size === 0) await nextPoll();
+  clock.advance(10 * serverLimits.tlsArrivals.checkMs);
+  tls.hasRoom = true;
+  clock.advance(serverLimits.tlsArrivals.checkMs);
+  socket.write(handshake(8));
+  await recorder.until('opened 1 127.0.0.1');
+  assert.equal(recorder.waitedMs, 11 * serverLimits.tlsArrivals.checkMs);
+});
+
+test('an address with maxClientCnxns waiting TLS clients does not overtake them', async (t) => {
+  const { network, listener, client } = await setUpFullThreads(t, 2);
+  await Promise.all([client(), client()]);
+  await once((await client()).resume(), 'close');
+  const { tlsArrivals, counters } = listener;
+  assert.deepEqual([tlsArrivals.size, network.connections.size], [2, 0]);
+  assert.equal(counters.addressLimitReached, 1);
 });

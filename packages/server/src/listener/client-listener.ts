@@ -221,17 +221,17 @@ export class ClientListener {
   }
 
   /**
-   * Returns whether a TLS client now waits for room in a thread. One that may exceed a limit does
-   * not wait, so that it holds no descriptor meanwhile.
+   * Lets a TLS client wait for room in a thread, or refuses it. Returns false if it is to be opened
+   * at once. `maxClientCnxns` also limits the clients of an address that wait.
    */
   #hold(arrival: Arrival, portKind: PortKind, acceptedMs: number): boolean {
-    const [held, { maxClientCnxns }] = [this.tlsArrivals, this.#config];
+    const held = this.tlsArrivals;
     const hasPlace = held.size < serverLimits.tlsQueueLengthMax && this.descriptorUsage < 1;
     if (!hasPlace || !held.isHolding) return false;
     const address = plainAddress(arrival.address());
-    const count = (this.#countByAddress.get(address) ?? 0) + held.countOf(address);
-    if (maxClientCnxns > 0 && count >= maxClientCnxns) return false;
-    held.add({ arrival, address, portKind, acceptedMs });
+    const count = Math.max(this.#countByAddress.get(address) ?? 0, held.countOf(address));
+    if (this.#admits(address, count)) held.add({ arrival, address, portKind, acceptedMs });
+    else arrival.close();
     return true;
   }
 
@@ -253,7 +253,8 @@ export class ClientListener {
     this.#countByAddress.set(address, count + 1);
     this.#fallbacks.checkAccepted(socket);
     socket.setNoDelay(true).setKeepAlive(this.#config.tcpKeepAlive);
-    const peer = { address, port: remotePort, portKind, acceptedMs };
+    const queuedMs = this.#clock.monotonicMs() - acceptedMs;
+    const peer = { address, port: remotePort, portKind, acceptedMs, queuedMs };
     if (this.#isPlain(portKind, received)) {
       const connection = this.#network.adopt(new SocketStream(socket), peer);
       if (received.length > 0) this.#network.onBytes(connection, received, received.length);

@@ -31,7 +31,7 @@ export interface ClientInfo {
   readonly port: number;
   readonly secure: boolean;
   readonly identities: readonly Id[];
-  /** The time since the connection was accepted, ms. */
+  /** The time that the connection has waited for this server, ms. */
   readonly waitedMs: number;
 }
 
@@ -55,6 +55,8 @@ export interface NodeNetworkOptions {
   readonly isCongested?: () => boolean;
   /** See `Network`. Default: infinite. */
   readonly takeRequestUnits?: () => number;
+  /** Whether TLS handshakes wait for the processor. Default: never. */
+  readonly hasTlsBacklog?: () => boolean;
   /** Whether a connection is closed at its first bytes, be they a word. Default: never. */
   readonly refuses?: (connection: ClientConnection) => boolean;
   /** Time limit for the connect request, ms. */
@@ -236,7 +238,7 @@ export class NodeNetwork implements Network, ConnectionEvents {
     const at = takeHead(connection, bytes, 0, end);
     if (connection.missingBytes > 0) return;
     const code = connection.head;
-    const { words, events, turn, refuses, clock } = this.#options;
+    const { words, events, turn, refuses } = this.#options;
     if (refuses?.(connection) === true) return this.destroy(connection.id);
     if (words.isWord(code)) {
       connection.phase = Phase.wordArgument;
@@ -244,7 +246,7 @@ export class NodeNetwork implements Network, ConnectionEvents {
       this.#onArgument(connection, bytes, at, end);
       return;
     }
-    const { id, address, port, stream, acceptedMs } = connection;
+    const { id, address, port, stream } = connection;
     if (code >>> 24 === tlsFirstByte && !stream.secure) {
       this.#options.onUnexpectedTls(connection);
       return this.destroy(id);
@@ -258,7 +260,7 @@ export class NodeNetwork implements Network, ConnectionEvents {
       port,
       secure: stream.secure,
       identities: stream.identities,
-      waitedMs: acceptedMs === undefined ? 0 : clock.monotonicMs() - acceptedMs,
+      waitedMs: this.#waitedMsOf(connection),
     });
     if (missing < 4) {
       // The length arrived in parts: pass it to the replica as a whole.
@@ -270,6 +272,13 @@ export class NodeNetwork implements Network, ConnectionEvents {
       connection.missingBytes += 4;
       this.#onHandshake(connection, bytes, 0, end);
     }
+  }
+
+  /** Without a backlog, a long handshake is the client's own delay. */
+  #waitedMsOf({ stream, acceptedMs, queuedMs }: ClientConnection): number {
+    const { hasTlsBacklog, clock } = this.#options;
+    const isBehind = stream.secure && acceptedMs !== undefined && hasTlsBacklog?.() === true;
+    return isBehind ? clock.monotonicMs() - acceptedMs : queuedMs;
   }
 
   #onHandshake(connection: ClientConnection, bytes: Uint8Array, start: number, end: number): void {

@@ -12,7 +12,7 @@ import type { Arrival } from '../runtime/accept-sockets.ts';
  * one whose client has left is dropped.
  *
  * While some are late, their handshakes come before the requests of connected clients. That holds
- * only while enough of them succeed, so peers without a certificate cannot slow requests down.
+ * only while enough of them succeed, so peers that TLS refuses cannot slow requests down.
  */
 export class TlsArrivals implements TimerListener {
   readonly #clock: Clock;

@@ -280,8 +280,8 @@ test('an answer in slices does not wait for the room that the events behind it t
 });
 
 /** A server whose network has a crowd at its handshakes, and clients from before that crowd. */
-function serverWithCrowd(clientCount: number) {
-  const server = new InProcessServer().start();
+function serverWithCrowd(clientCount: number, limits: Partial<Limits> = {}) {
+  const server = new InProcessServer({ limits }).start();
   const clients = Array.from({ length: clientCount }, () => ScriptedClient.open(server));
   clients[0]?.call(...create('/large', { data: new Uint8Array(100_000) }));
   for (const client of clients) {
@@ -335,4 +335,29 @@ test('pings, handshakes and the first requests of a connection wait for no allow
     [...clients, newcomer].map((client) => client.takeSummary()),
     [['#-2'], ['#-2'], ['#-2'], ['session 10000', '#1']],
   );
+});
+
+test('a client that waits for an allowance without a ping gets its answer before it leaves', () => {
+  const { server, clients } = serverWithCrowd(3);
+  const [reader, longReader, pinger] = clients as [ScriptedClient, ScriptedClient, ScriptedClient];
+  const answers = (): number[] => clients.map((client) => client.take().length);
+  for (const client of [reader, pinger]) client.send(...exists('/'));
+  longReader.send(...getData('/large'));
+  server.advance(3300);
+  pinger.send(OpCode.ping, undefined, -2);
+  server.advance(1500);
+  assert.deepEqual(answers(), [0, 0, 1]);
+  server.advance(600);
+  assert.deepEqual(answers(), [1, 1, 0]);
+});
+
+test('the first requests of many connections need no allowance, also in later turns', () => {
+  const { server } = serverWithCrowd(1, { turnUnits: 2 });
+  const newcomers = Array.from({ length: 20 }, () => ScriptedClient.open(server));
+  for (const client of newcomers) {
+    client.take();
+    client.send(...exists('/'));
+  }
+  server.advance(100);
+  assert.ok(newcomers.every((client) => client.take().length === 1));
 });
