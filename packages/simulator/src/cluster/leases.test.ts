@@ -624,3 +624,16 @@ test('the handshake of a returning client waits behind a burst, while the lease 
   assert.ok(cluster.until(() => client.session !== null || client.isClosed) > 7000);
   assert.equal(client.call(...exists('/lock')).err, ErrorCode.ok);
 });
+
+test('a handshake waits at a member that has just joined, and has had no lease yet', () => {
+  const cluster = started({ tickTimeMs: 2000 });
+  const [holder, member] = [new Holder(cluster, cluster.member(2), 9000), cluster.member(1)];
+  cluster.crash([member], 'kill');
+  holder.run(10_000);
+  cluster.start(member);
+  cluster.isolate(member);
+  const client = returnTo(holder, member, 9000);
+  cluster.advance(2000);
+  cluster.fabric.heal();
+  cluster.until(() => client.session !== null, 3000);
+});

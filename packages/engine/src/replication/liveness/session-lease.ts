@@ -42,6 +42,8 @@ export class SessionLease implements TimerListener {
   pingedMs = 0;
   /** Number of connections that were closed since the last notice. */
   #closedCount = 0;
+  /** When the member has begun to serve. Its first grant may take a while after that. */
+  #servingSinceMs = 0;
   /** When each handshake was first seen to wait for the leader after the end of the lease. */
   readonly #unleasedSinceMs = new WeakMap<ClientConnection, number>();
   #timer = 0;
@@ -72,6 +74,7 @@ export class SessionLease implements TimerListener {
     if (!hasLease) this.#startMs = Number.POSITIVE_INFINITY;
     else if (this.#startMs === Number.POSITIVE_INFINITY) this.#startMs = this.pingedMs;
     this.pingedMs = this.#context.clock.monotonicMs();
+    this.#servingSinceMs = this.pingedMs;
     this.#context.intake.lease = hasLease ? this : null;
     if (hasLease) this.#checkAfter(0);
   }
@@ -132,7 +135,7 @@ export class SessionLease implements TimerListener {
   }
 
   #refuseIfUnleased(connection: ClientConnection, nowMs: number): void {
-    if (nowMs < this.#startMs + this.#servedMs(connection)) return;
+    if (nowMs < Math.max(this.#startMs, this.#servingSinceMs) + this.#servedMs(connection)) return;
     const sinceMs = this.#unleasedSinceMs.get(connection) ?? nowMs;
     this.#unleasedSinceMs.set(connection, sinceMs);
     if (nowMs - sinceMs >= this.#context.timeouts.roundMs) this.#close(connection);
