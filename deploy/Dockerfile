@@ -21,13 +21,12 @@ COPY --from=executable /executable /meerkat
 WORKDIR /meerkat
 
 ENV PATH=/usr/bin:/meerkat:/meerkat/bin
+# ZOO_TICK_TIME, ZOO_INIT_LIMIT and ZOO_SYNC_LIMIT are 2000, 5 and 2 by default. The entry script sets
+# them, because the images of Confluent and Bitnami have other defaults.
 ENV ZOO_CONF_DIR=/conf \
     ZOO_DATA_DIR=/data \
     ZOO_DATA_LOG_DIR=/datalog \
     ZOO_LOG_DIR=/logs \
-    ZOO_TICK_TIME=2000 \
-    ZOO_INIT_LIMIT=5 \
-    ZOO_SYNC_LIMIT=2 \
     ZOO_MAX_CLIENT_CNXNS=60 \
     ZOO_STANDALONE_ENABLED=true \
     ZOO_ADMINSERVER_ENABLED=true \

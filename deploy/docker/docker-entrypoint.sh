@@ -1,6 +1,6 @@
 #!/bin/bash
 # Writes zoo.cfg and myid from the variables ZOO_*, unless the files exist, then runs the arguments.
-# The Dockerfile has the defaults.
+# The Dockerfile has most defaults.
 set -o errexit -o noglob -o pipefail
 
 self=${BASH_SOURCE[0]}
@@ -19,9 +19,9 @@ print_configuration() {
   printf '%s\n' \
     "dataDir=$data" \
     "dataLogDir=$logs" \
-    "tickTime=$ZOO_TICK_TIME" \
-    "initLimit=$ZOO_INIT_LIMIT" \
-    "syncLimit=$ZOO_SYNC_LIMIT" \
+    "tickTime=${ZOO_TICK_TIME:-2000}" \
+    "initLimit=${ZOO_INIT_LIMIT:-5}" \
+    "syncLimit=${ZOO_SYNC_LIMIT:-2}" \
     "autopurge.snapRetainCount=$ZOO_AUTOPURGE_SNAPRETAINCOUNT" \
     "autopurge.purgeInterval=$ZOO_AUTOPURGE_PURGEINTERVAL" \
     "maxClientCnxns=$ZOO_MAX_CLIENT_CNXNS" \
@@ -60,11 +60,27 @@ run() {
 }
 
 is_server() { [[ ${1##*/} == zkServer.sh || "${1##*/} $2" == 'meerkat server' ]]; }
+is_client() { [[ ${1##*/} == zkCli.sh || "${1##*/} $2" == 'meerkat shell' ]]; }
+
+# The threads for TLS and the library for Kerberos need temporary files.
+choose_temporary_directory() {
+  if [[ ! -w ${TMPDIR:-/tmp} && -w $ZOO_DATA_DIR ]]; then
+    export TMPDIR=$ZOO_DATA_DIR/tmp
+    mkdir -p "$TMPDIR"
+  fi
+}
 
 # Root writes nothing where user 1000 can leave a link. For a command such as a shell, that user
 # prepares the files as far as it can. A server that the command starts then comes here again.
 if ((EUID == 0)) && ! is_server "$@"; then
   as-zookeeper "$self" true &>/dev/null || true
+  run "$@"
+fi
+
+# A client takes only its default port from the files, so it also runs if a server could not.
+if is_client "$@"; then
+  "$self" true &>/dev/null || true
+  choose_temporary_directory
   run "$@"
 fi
 
@@ -108,9 +124,5 @@ if [[ ! -f $data/myid ]]; then
   echo "${id:-1}" >"$data/myid"
 fi
 
-# The threads for TLS and the library for Kerberos need temporary files.
-if [[ ! -w ${TMPDIR:-/tmp} && -w $ZOO_DATA_DIR ]]; then
-  export TMPDIR=$ZOO_DATA_DIR/tmp
-  mkdir -p "$TMPDIR"
-fi
+choose_temporary_directory
 run "$@"

@@ -1,11 +1,13 @@
 # shellcheck shell=bash disable=SC2034
 # Translates the volumes and variables of Confluent's and Bitnami's images, or refuses them.
-# docker-entrypoint.sh reads this file, and uses the results: data, logs, id, members and translated.
+# docker-entrypoint.sh reads this file, and uses the results: data, logs, id, members, translated,
+# and the defaults that it gives to variables.
 
 root=${BASH_SOURCE[0]%/*}
 
 declare -A keys=(
   # Confluent
+  [ZOOKEEPER_4LW_COMMANDS_WHITELIST]=4lw.commands.whitelist
   [ZOOKEEPER_ADMIN_COMMAND_URL]=admin.commandURL
   [ZOOKEEPER_ADMIN_ENABLE_SERVER]=admin.enableServer
   [ZOOKEEPER_ADMIN_IDLE_TIMEOUT]=admin.idleTimeout
@@ -54,6 +56,9 @@ declare -A keys=(
 own_variables='^ZOO_(MY_ID|SERVERS|CFG_EXTRA|(CONF|DATA|DATA_LOG|LOG)_DIR|TICK_TIME|(INIT|SYNC)_LIMIT|MAX_CLIENT_CNXNS|'
 own_variables+='(STANDALONE|ADMINSERVER)_ENABLED|AUTOPURGE_(PURGEINTERVAL|SNAPRETAINCOUNT)|4LW_COMMANDS_WHITELIST)$'
 own_variables+='|^ZOO(KEEPER)?_SERVER_ID$|^ZOOKEEPER_(SERVERS|GROUPS|WEIGHTS)$'
+
+# Bitnami's switches that are off by default, as their features are in this image.
+switches='^ZOO_(ENABLE_(AUTH|QUORUM_AUTH|PROMETHEUS_METRICS)|TLS_(CLIENT|QUORUM)_ENABLE)$'
 
 # refuse <reason> <remedy>. A mounted zoo.cfg has all settings, so the server starts with it.
 refuse() {
@@ -125,9 +130,13 @@ require_new_volume() {
 }
 
 translate_other_variables() {
-  local name
-  for name in "${!ZOO_@}" "${!ZOOKEEPER_@}" JVMFLAGS_FILE; do translate_variable "$name" "${!name}"; done
+  local name names=()
+  for name in "${!ZOO_@}" "${!ZOOKEEPER_@}" JVMFLAGS_FILE; do
+    if [[ ${!name} ]] && ! is_link "$name" "${!name}"; then names+=("$name"); fi
+  done
+  for name in "${names[@]}"; do translate_variable "$name" "${!name}"; done
   translate_members
+  [[ -f $ZOO_CONF_DIR/zoo.cfg ]] || apply_defaults "$(former_image "${names[@]}")"
   local other_id=${ZOOKEEPER_SERVER_ID:-$ZOO_SERVER_ID}
   id=${id:-$other_id}
   if [[ $other_id && $other_id != "$id" ]]; then
@@ -137,11 +146,56 @@ translate_other_variables() {
   fi
 }
 
+# is_link <name> <value>. Kubernetes sets such variables for a service, and Docker for --link, with a
+# name such as zookeeper or zoo-1. Docker also passes on each variable of the other container.
+is_link() {
+  [[ $2 == tcp://* || $1 =~ _SERVICE_(HOST|PORT)|_PORT_[0-9]+_TCP|_ENV_ || $1=$2 == *_NAME=/*/* ]]
+}
+
+# former_image <names of variables> prints the image for which the container is set up, or nothing
+# for the official one. Files often have variables of another image, which their own one ignores.
+# So the list of members and the volume count first.
+former_image() {
+  local name
+  if [[ $ZOOKEEPER_SERVERS ]]; then
+    echo Confluent
+  elif [[ ($ZOO_SERVERS && $ZOO_SERVERS != *=*) || $data == "$root"/bitnami/* ]]; then
+    echo Bitnami
+  elif [[ $data == "$root/var/lib/zookeeper/data" ]]; then
+    echo Confluent
+  elif [[ $ZOO_SERVERS$ZOO_MY_ID ]]; then
+    return
+  elif [[ $ALLOW_ANONYMOUS_LOGIN$ZOO_SERVER_ID ]]; then
+    echo Bitnami
+  else
+    for name; do
+      [[ ${keys[$name]} || $name =~ $switches || $name == ZOOKEEPER_SERVER_ID ]] || continue
+      if [[ $name == ZOO_* ]]; then echo Bitnami; else echo Confluent; fi
+      return
+    done
+  fi
+}
+
+# apply_defaults <image> sets those that differ from the official image's.
+apply_defaults() {
+  [[ $1 ]] || return 0
+  echo "The defaults of $1's image apply, because the container has its variables or volumes." >&2
+  : "${ZOO_INIT_LIMIT:=10}" "${ZOO_SYNC_LIMIT:=5}"
+  if [[ $1 == Confluent ]]; then
+    : "${ZOO_TICK_TIME:=3000}"
+    return
+  fi
+  # The last line of a key counts.
+  has_flag maxSessionTimeout || translated=(maxSessionTimeout=40000 "${translated[@]}")
+  has_flag 4lw.commands.whitelist || : "${ZOO_4LW_COMMANDS_WHITELIST:=srvr, mntr}"
+}
+
+# Whether a variable such as JVMFLAGS sets a key. A default in zoo.cfg would prevail over it.
+has_flag() { [[ $(env) == *"-Dzookeeper.$1="* ]]; }
+
 translate_variable() {
   local name=$1 value=$2 key=${keys[$1]}
-  # Kubernetes sets such variables for a service with the name zoo or zookeeper.
-  [[ $value == tcp://* || $name =~ _SERVICE_(HOST|PORT)|_PORT_[0-9]+_TCP ]] && return
-  [[ -z $value || $name =~ $own_variables ]] && return
+  [[ $name =~ $own_variables ]] && return
   [[ $name =~ ^ZOOKEEPER_DATA_(LOG_)?DIR$ && ($value == "$data" || $value == "$logs") ]] && return
   # Only the switches of Bitnami's TLS decide.
   [[ $name == ZOO_TLS_* && $name != *_ENABLE* ]] && return
@@ -153,7 +207,7 @@ translate_variable() {
     key=${name#ZOO_CFG_}
     translated+=("${key//_/.}=$value")
   elif [[ ${value,,} =~ ^(no|false|0)$ ]]; then
-    return
+    [[ $name =~ $switches ]] || echo "The variable $name has no effect in this image." >&2
   elif [[ $name == ZOO_ENABLE_PROMETHEUS_METRICS ]]; then
     translated+=(metricsProvider.className=org.apache.zookeeper.metrics.prometheus.PrometheusMetricsProvider)
     [[ $ZOO_PROMETHEUS_METRICS_PORT_NUMBER ]] || translated+=(metricsProvider.httpPort=7000)
@@ -180,9 +234,6 @@ translate_members() {
     members=$(number_items server "$ZOOKEEPER_SERVERS"; number_items group "$ZOOKEEPER_GROUPS"; number_items weight "$ZOOKEEPER_WEIGHTS")
   elif [[ $ZOO_SERVERS && $ZOO_SERVERS != *=* ]]; then
     members=$(number_items server "${ZOO_SERVERS//,/;}")
-    # Bitnami's defaults are longer than those of this image, which look like values.
-    if ((ZOO_INIT_LIMIT == 5)); then ZOO_INIT_LIMIT=10; fi
-    if ((ZOO_SYNC_LIMIT == 2)); then ZOO_SYNC_LIMIT=5; fi
   elif [[ $ZOO_SERVERS || ($port_line && ! $ZOO_SERVER_ID$ZOOKEEPER_SERVER_ID) ]]; then
     return
   else

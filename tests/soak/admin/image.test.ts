@@ -145,6 +145,14 @@ function assertHas(settings: Record<string, string>, expected: Record<string, st
   assert.deepEqual(Object.fromEntries(keys.map((key) => [key, settings[key]])), expected);
 }
 
+function withoutEffect(name: string): string {
+  return `The variable ${name} has no effect in this image.\n`;
+}
+
+function defaultsOf(vendor: string): string {
+  return `The defaults of ${vendor}'s image apply, because the container has its variables or volumes.\n`;
+}
+
 peerTest("Confluent's variables and volumes become settings", peers, async () => {
   const variables = {
     ZOOKEEPER_SERVER_ID: '2',
@@ -162,7 +170,7 @@ peerTest("Confluent's variables and volumes become settings", peers, async () =>
     tickTime: '500',
     'server.1': 'a:1:2',
     'server.3': 'c:1:2:observer',
-    stderr: 'The variable ZOOKEEPER_LOG4J_ROOT_LOGLEVEL has no effect in this image.\n',
+    stderr: withoutEffect('ZOOKEEPER_LOG4J_ROOT_LOGLEVEL') + defaultsOf('Confluent'),
   });
   assertHas(await settingsWith({ ZOOKEEPER_CLIENT_PORT: '2181' }, data), {
     dataLogDir: `${data}/log`,
@@ -188,13 +196,95 @@ peerTest("Bitnami's variables and volumes become settings", peers, async () => {
     'jute.maxbuffer': '4194304',
     'server.3': 'a:1:2',
     'server.7': '0.0.0.0:1:2',
-    stderr: '',
+    stderr: defaultsOf('Bitnami'),
   });
+});
+
+const words = '4lw.commands.whitelist';
+const official = { tickTime: '2000', initLimit: '5', syncLimit: '2', [words]: undefined };
+const confluent = { tickTime: '3000', initLimit: '10', syncLimit: '5', [words]: undefined };
+const bitnami = { ...confluent, tickTime: '2000', [words]: 'srvr, mntr' };
+
+peerTest('the variables or the volume of another image bring its defaults', peers, async () => {
+  const cases: [Variables, string[], Record<string, string | undefined>][] = [
+    [{ ZOOKEEPER_CLIENT_PORT: '2181' }, [], { ...confluent, maxSessionTimeout: undefined }],
+    [{ ZOOKEEPER_SERVERS: 'a:1:2;b:1:2', ZOOKEEPER_SERVER_ID: '1' }, [], confluent],
+    [{ ALLOW_ANONYMOUS_LOGIN: 'yes' }, ['/var/lib/zookeeper'], confluent],
+    [{ ALLOW_ANONYMOUS_LOGIN: 'yes' }, [], { ...bitnami, maxSessionTimeout: '40000' }],
+    [{ ZOO_PORT_NUMBER: '2182' }, [], bitnami],
+    [{ ZOO_SERVERS: 'a:1:2,b:1:2' }, [], bitnami],
+    [{ ZOOKEEPER_CLIENT_PORT: '2181' }, ['/bitnami'], bitnami],
+  ];
+  for (const [variables, folders, expected] of cases)
+    assertHas(await settingsWith(variables, ...folders), expected);
+});
+
+peerTest('a file for the official image keeps its defaults beside others', peers, async () => {
+  const strays = { ZOOKEEPER_CLIENT_PORT: '2181', ALLOW_ANONYMOUS_LOGIN: 'yes' };
+  const cases: Variables[] = [
+    { ...strays, ZOO_MY_ID: '1' },
+    { ...strays, ZOO_SERVERS: 'server.1=a:1:2' },
+    { ZOOKEEPER_VERSION: '3.9' },
+  ];
+  for (const variables of cases) assertHas(await settingsWith(variables), official);
+});
+
+peerTest(
+  'a value prevails over a default, also if it is that of another image',
+  peers,
+  async () => {
+    const limits = { ZOO_TICK_TIME: '2000', ZOO_INIT_LIMIT: '5', ZOO_SYNC_LIMIT: '2' };
+    assertHas(await settingsWith({ ...limits, ZOOKEEPER_CLIENT_PORT: '2181' }), official);
+    const flag = { JVMFLAGS: `-Dzookeeper.${words}=ruok -Dzookeeper.maxSessionTimeout=90000` };
+    assertHas(await settingsWith({ ...limits, ...flag, ZOO_SERVERS: 'a:1:2,b:1:2' }), {
+      ...official,
+      maxSessionTimeout: undefined,
+    });
+    const own = { ZOO_MAX_SESSION_TIMEOUT: '90000', ZOO_4LW_COMMANDS_WHITELIST: 'ruok' };
+    assertHas(await settingsWith(own, '/bitnami'), { maxSessionTimeout: '90000', [words]: 'ruok' });
+    assertHas(await settingsWith({ ZOOKEEPER_4LW_COMMANDS_WHITELIST: 'ruok' }), {
+      [words]: 'ruok',
+    });
+  },
+);
+
+peerTest('the log names an unknown variable also if its value is false', peers, async () => {
+  for (const value of ['false', 'no', '0']) {
+    const { stderr } = await settingsWith({ ZOOKEEPER_SSL_HOSTNAME_VERIFICATION: value });
+    assert.equal(stderr, withoutEffect('ZOOKEEPER_SSL_HOSTNAME_VERIFICATION'));
+  }
+});
+
+peerTest('the links of Docker to another server change no setting', peers, async () => {
+  for (const alias of ['ZOOKEEPER', 'ZOO_1']) {
+    const links = {
+      [`${alias}_NAME`]: '/second/first',
+      [`${alias}_PORT`]: 'tcp://172.17.0.2:2181',
+      [`${alias}_ENV_ZOO_DATA_DIR`]: '/data',
+      [`${alias}_ENV_ZOO_ENABLE_AUTH`]: 'yes',
+    };
+    assertHas(await settingsWith(links), { ...official, stderr: '' });
+  }
+});
+
+peerTest('a client runs with variables and volumes that a server refuses', peers, async (t) => {
+  const port = await freePort();
+  const variables = { ZOO_SERVERS: await memberLine(1, port), ZOO_ADMINSERVER_ENABLED: 'false' };
+  await new Container(variables).start(t, port);
+  const container = new Container({ ZOO_ENABLE_AUTH: 'yes' });
+  mkdirSync(`${container.root}/var/lib/zookeeper/version-2`, { recursive: true });
+  for (const client of ['zkCli.sh -server', 'meerkat shell --server']) {
+    const { stdout } = await container.run(...`${client} 127.0.0.1:${port} ls /`.split(' '));
+    assert.match(stdout, /zookeeper/);
+  }
+  await assert.rejects(container.run(...imageCommand), /Cannot start/);
+  await assert.rejects(container.run('sh', '-c', imageCommand.join(' ')), /Cannot start/);
 });
 
 peerTest('the links of Kubernetes to a service change no setting', peers, async () => {
   const links = { ZOOKEEPER_CLIENT_PORT: 'tcp://10.0.0.1:2181', ZOO_SERVICE_PORT_TLS: '2281' };
   assertHas(await settingsWith(links), {
+    ...official,
     dataDir: '/data',
     clientPort: undefined,
     stderr: '',
