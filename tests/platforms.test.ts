@@ -89,7 +89,7 @@ test('in sh, the server of npm start gets the signals and the arguments', {
   const program = 'console.log(process.pid, ...process.argv.slice(2))';
   writeFileSync(join(cwd, 'tools/start/start.mjs'), program);
   const script = `${read('package.json').scripts?.start} --quiet`;
-  for (const shell of ['sh', 'dash', 'bash']) {
+  for (const shell of ['sh', 'dash', 'bash', 'zsh']) {
     const { pid, stdout, error } = spawnSync(shell, ['-c', script], { cwd, encoding: 'utf8' });
     if (shell === 'sh' || error === undefined) assert.equal(stdout, `${pid} --quiet\n`, shell);
   }

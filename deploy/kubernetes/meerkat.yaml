@@ -37,7 +37,7 @@ spec:
 apiVersion: v1
 kind: ConfigMap
 metadata:
-  name: meerkat-c9e98d740a
+  name: meerkat-f1de760d0d
   labels: { app.kubernetes.io/name: meerkat, app.kubernetes.io/instance: "meerkat" }
 data:
   zoo.cfg: |
@@ -63,15 +63,19 @@ data:
     exec /docker-entrypoint.sh zkServer.sh start-foreground
   # Waits up to three minutes for the permit to stop.
   # A member that is down or not ready for ten seconds is in no quorum, and stops without the permit.
+  # So does one whose service has been deleted for as long: no other member returns after helm uninstall.
   before-stop.sh: |
     served=$SECONDS
-    until curl -fsS --max-time 10 http://127.0.0.1:8080/health/safe-to-stop && {
-      answer=$(curl -fsS --max-time 10 http://127.0.0.1:8080/api/v1/cluster/restart-permit -H 'Content-Type: application/json' -d '{}')
+    service=$(hostname -d)
+    # Opening a UDP socket looks the name up, and sends nothing. A failing name server gives another error.
+    is_deleted() { [[ $service && $(timeout 2 bash -c ": </dev/udp/$service./1" 2>&1) == *'service not known'* ]]; }
+    until curl -fsS --noproxy '*' --max-time 10 http://127.0.0.1:8080/health/safe-to-stop && {
+      answer=$(curl -fsS --noproxy '*' --max-time 10 http://127.0.0.1:8080/api/v1/cluster/restart-permit -H 'Content-Type: application/json' -d '{}')
       [[ $answer == *'"safe":true'* ]]
     }; do
-      curl -fsS --max-time 10 http://127.0.0.1:8080/health/ready &>/dev/null
+      curl -fsS --noproxy '*' --max-time 10 http://127.0.0.1:8080/health/ready &>/dev/null
       # With 28, curl has had no answer in time. The member may be busy, and still in the quorum.
-      (($? == 0 || $? == 28)) && served=$SECONDS
+      (($? == 0 || $? == 28)) && ! is_deleted && served=$SECONDS
       ((SECONDS - served < 10)) || exit 0
       ((SECONDS < 180)) || exit 1
       sleep 1
@@ -196,7 +200,7 @@ spec:
               cpu: 500m
               memory: 1Gi
       volumes:
-        - { name: conf, configMap: { name: meerkat-c9e98d740a } }
+        - { name: conf, configMap: { name: meerkat-f1de760d0d } }
         - { name: tmp, emptyDir: {} }
   volumeClaimTemplates:
     - metadata:

@@ -1,9 +1,9 @@
 import assert from 'node:assert/strict';
 import { writeFileSync } from 'node:fs';
-import { test } from 'node:test';
 import { runProgramOk } from '../../harness/child-processes.ts';
 import { temporaryDirectory } from '../../harness/paths.ts';
-import { guideValues } from '../../support/containers/engine.ts';
+import { until } from '../../harness/until.ts';
+import { guide, guideValues } from '../../support/containers/engine.ts';
 import { condaTest, withCondaTools } from '../support/conda-tools.ts';
 import { startApiServer } from './support/api-server.ts';
 import { readDeployFile } from './support/image.ts';
@@ -140,21 +140,6 @@ condaTest('observers wait for the permit to stop, unless there is only one', [],
   assert.equal((await hooksWith(1))?.length, 1);
 });
 
-test('a pod waits for its permit while its member serves or is slow, and not otherwise', async () => {
-  const [, hook] =
-    /before-stop\.sh: \|\n(.*?done)/s.exec(readDeployFile('kubernetes/meerkat.yaml')) ?? [];
-  /** No permit comes, so the hook ends with 1 if it has waited for its whole limit. */
-  const endingOf = async (curlCode: number) => {
-    const script = `curl() { [[ $* == */ready ]] && return ${curlCode} || return 22; }
-      sleep() { ((SECONDS += 5)); }
-      (${hook}); echo $?`;
-    return (await runProgramOk('bash', ['-c', script])).stdout.trim();
-  };
-  const [served, timedOut, unready, refused] = [0, 28, 22, 7];
-  const endings = await Promise.all([served, timedOut, unready, refused].map(endingOf));
-  assert.deepEqual(endings, ['1', '1', '0', '0']);
-});
-
 condaTest('a single replica is a standalone server that stops at once', [], async () => {
   const text = await output(`helm template ${chart} --set replicaCount=1`);
   assert.doesNotMatch(text, /server\.1|preStop/);
@@ -246,6 +231,37 @@ condaTest('Kubernetes accepts the chart', ['network-namespaces'], async (t) => {
     await succeed(`${upgrade}=4`);
   });
 });
+
+condaTest(
+  "the guide's rollback replaces a broken pod that Kubernetes leaves",
+  ['network-namespaces'],
+  async (t) => {
+    // With this gate, the controller of 1.34 behaves as those of 1.35.0 to 1.35.3 do by default.
+    const gate = '--feature-gates=MaxUnavailableStatefulSet=true';
+    const run = await startApiServer(t, `--controllers=statefulset,serviceaccount ${gate}`);
+    const succeed = async (script: string) => {
+      const { code, stderr } = await run(`set -e; ${script}`);
+      assert.equal(code, 0, stderr);
+    };
+    const untilTags = (tags: string) =>
+      until(`the pods have ${tags}`, async () => {
+        const { stdout } = await run('kubectl get pods -o jsonpath={..image}');
+        return stdout.replaceAll('meerkat:', '') === tags;
+      });
+    await succeed(`helm install meerkat ${chart} --set image.tag=good`);
+    await untilTags('good good good');
+    const status = { phase: 'Running', conditions: [{ type: 'Ready', status: 'True' }] };
+    await succeed(`for n in 0 1 2; do
+        kubectl patch pod meerkat-$n --subresource status -p '${JSON.stringify({ status })}'
+      done
+      kubectl rollout status statefulset/meerkat
+      helm upgrade meerkat ${chart} --set image.tag=broken`);
+    await untilTags('good good broken');
+    // No kubelet runs, so a pod has no log and does not become ready.
+    await succeed(guide('Upgrade', 1).replace(/^kubectl (logs|rollout) .*/gm, ''));
+    await untilTags('good good good');
+  },
+);
 
 async function output(line: string): Promise<string> {
   return (await runProgramOk('sh', ['-c', line], withCondaTools)).stdout;

@@ -7,7 +7,7 @@
 {{- define "meerkat.files" -}}
 {{- $scheme := include "meerkat.adminScheme" . -}}
 {{- /* The certificate need not name the loopback address, and the requests carry no secret. */ -}}
-{{- $askMember := print "curl -fsS --max-time 10 " (ternary "--insecure " "" (eq $scheme "https")) $scheme "://127.0.0.1:8080" -}}
+{{- $askMember := print "curl -fsS --noproxy '*' --max-time 10 " (ternary "--insecure " "" (eq $scheme "https")) $scheme "://127.0.0.1:8080" -}}
 zoo.cfg: |
   {{- include "meerkat.zooCfg" . | nindent 2 }}
 # The id of a member is the number of its pod plus the first id of its StatefulSet.
@@ -16,15 +16,19 @@ start.sh: |
   exec /docker-entrypoint.sh {{ if .Values.stopped }}sleep infinity{{ else }}zkServer.sh start-foreground{{ end }}
 # Waits up to three minutes for the permit to stop.
 # A member that is down or not ready for ten seconds is in no quorum, and stops without the permit.
+# So does one whose service has been deleted for as long: no other member returns after helm uninstall.
 before-stop.sh: |
   served=$SECONDS
+  service=$(hostname -d)
+  # Opening a UDP socket looks the name up, and sends nothing. A failing name server gives another error.
+  is_deleted() { [[ $service && $(timeout 2 bash -c ": </dev/udp/$service./1" 2>&1) == *'service not known'* ]]; }
   until {{ $askMember }}/health/safe-to-stop && {
     answer=$({{ $askMember }}/api/v1/cluster/restart-permit -H 'Content-Type: application/json' -d '{}')
     [[ $answer == *'"safe":true'* ]]
   }; do
     {{ $askMember }}/health/ready &>/dev/null
     # With 28, curl has had no answer in time. The member may be busy, and still in the quorum.
-    (($? == 0 || $? == 28)) && served=$SECONDS
+    (($? == 0 || $? == 28)) && ! is_deleted && served=$SECONDS
     ((SECONDS - served < 10)) || exit 0
     ((SECONDS < 180)) || exit 1
     sleep 1

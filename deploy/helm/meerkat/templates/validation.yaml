@@ -43,7 +43,7 @@
 {{- $ready := dig "status" "readyReplicas" 0 . }}
 {{- if and (gt (int .spec.replicas) 1) (lt (int $ready) (int .spec.replicas)) (not $.Values.upgradeWhileDown) (not $.Values.stopped) }}
 {{- $kind := ternary "voters" "observers" $tier.votes }}
-{{- fail (printf "Cannot upgrade: %d of %d %s are ready, and the rollout would stop another one, which can leave the clients without a server. Repair the member or wait for the last rollout: kubectl -n %s get pods. If this upgrade is the repair, add --set upgradeWhileDown=true. Without a quorum, then also delete the pods that the rollout does not reach: kubectl -n %[4]s delete pod %[5]s-0, and so on." (int $ready) (int .spec.replicas) $kind $.Release.Namespace $tier.name) }}
+{{- fail (printf "Cannot upgrade: %d of %d %s are ready, and the rollout would stop another one, which can leave the clients without a server. Repair the member or wait for the last rollout: kubectl -n %s get pods. If this upgrade is the repair, add --set upgradeWhileDown=true. Then delete the pods that are not ready: kubectl -n %[4]s delete pod %[5]s-0, and so on." (int $ready) (int .spec.replicas) $kind $.Release.Namespace $tier.name) }}
 {{- end }}
 {{- end }}
 {{- end }}

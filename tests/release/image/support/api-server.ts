@@ -11,9 +11,10 @@ import { createHost } from './network.ts';
 /**
  * Starts the API server of Kubernetes, which validates and stores objects but runs no pods.
  *
+ * @param controllers the options of a controller manager, if one is to run
  * @returns a function that runs a shell line in which helm and kubectl use this server
  */
-export async function startApiServer(t: TestContext) {
+export async function startApiServer(t: TestContext, controllers?: string) {
   const host = await createHost(t);
   const folder = temporaryDirectory('kubernetes');
   writeCredentials(folder);
@@ -31,6 +32,8 @@ export async function startApiServer(t: TestContext) {
   // The server creates this service as soon as it can allocate addresses.
   const probe = 'kubectl get --raw /readyz && kubectl get service kubernetes';
   await server.untilSuccess('the API server is ready', () => run(probe));
+  if (controllers)
+    start(`kube-controller-manager --kubeconfig=kubeconfig --leader-elect=false ${controllers}`);
   return run;
 }
 
