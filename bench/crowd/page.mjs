@@ -14,7 +14,7 @@ import { configurationsOf, titleOf } from './tables.mjs';
 
 /**
  * The rows of the READMEs, with their labels in English and Chinese.
- * @type {{ title: string, name: string, figureOf: (figures: Figures) => number, labels: string[] }[]}
+ * @type {{ title: string, name: string, figureOf: (one: Figures) => number, labels: string[] }[]}
  */
 const headlines = [
   { title: '10,000', name: 'reads', figureOf: rateOf, labels: ['Reads per second', '每秒读请求'] },
