@@ -14,7 +14,7 @@ import { EditedTree, untilLogged } from '../../support/archive/edited-tree.ts';
 import { digestId } from '../../support/clients.ts';
 import { scriptsOf } from '../../support/guides.ts';
 
-const scripts = scriptsOf('guides/recovery.md', 'reference/restore.md');
+const scripts = scriptsOf('guides/recovery.md');
 
 /** Follows sections of the manual on plain members, as a user without a home directory. */
 class Reader {

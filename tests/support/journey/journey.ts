@@ -21,10 +21,19 @@ interface WriterReport {
 }
 
 /** The guides for an ensemble on machines. Others have tests of their own. */
-const guides =
-  'production backup monitoring security maintenance troubleshooting recovery migrating'
-    .split(' ')
-    .map((name) => `guides/${name}.md`);
+const guides = 'production backup monitoring maintenance troubleshooting recovery migrating'
+  .split(' ')
+  .concat(process.env.GUIDES === 'release' ? ['security'] : [])
+  .map((name) => `guides/${name}.md`);
+
+/** The sections that are not for an ensemble of `meerkat init`, or need no machines. */
+const otherHeadings = [
+  'Sign in',
+  "Read a store or a member's files",
+  'A standalone server',
+  'Back up ZooKeeper',
+  'Read a store without Meerkat',
+];
 
 /** The sections that `on-call.test.ts` follows. */
 export const onCallHeadings: readonly string[] = [
@@ -65,7 +74,8 @@ export class Journey {
 
   /** The headings with scripts that have not been run. */
   get unusedHeadings(): string[] {
-    return [...new Set([...this.#unused].map((key) => key.replace(/ \d+$/, '')))];
+    const headings = new Set([...this.#unused].map((key) => key.replace(/ \d+$/, '')));
+    return [...headings].filter((heading) => !otherHeadings.includes(heading));
   }
 
   /**

@@ -2,7 +2,7 @@ import { type NodeId, noNode, rootNode, type Tree } from '@meerkat/engine';
 
 /**
  * An application that has state outside of the tree.
- * docs/reference/restore.md#applications-with-state-of-their-own has a row for each.
+ * docs/guides/recovery.md#applications-with-state-of-their-own has a row for each.
  */
 export interface Product {
   readonly name: string;

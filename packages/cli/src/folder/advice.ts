@@ -38,4 +38,4 @@ export function dayOf(date: Date): string {
 
 /** Meerkat has issued none of the keys of an adopted member, so it cannot block them. */
 export const adoptedRemovalAdvice =
-  "The old machine keeps the superuser's credentials, and its access to the ports between members. Erase its files, or see docs/reference/ensemble-folder.md#removed-members";
+  "The old machine keeps the superuser's credentials, and its access to the ports between members. Erase its files, or see docs/guides/maintenance.md#removed-members";

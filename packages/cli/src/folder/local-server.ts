@@ -234,7 +234,7 @@ function obstacleOf({ hasExpired, hasUnusableFiles, obstacle }: StopAdvice) {
 
 const lasting = ['onlyMember', 'quorumNeedsIt', 'lastObserver'];
 const logAdvice = 'Read its log: journalctl -u meerkat -n 20';
-const renewalAdvice = '\nSee docs/guides/security.md#if-the-certificates-have-expired.';
+const renewalAdvice = '\nSee docs/guides/maintenance.md#if-the-certificates-have-expired.';
 const stopRemedy = 'run systemctl stop meerkat, and then this command again';
 
 function answerOf<T>(request: Promise<T>): Promise<T | AdminError> {

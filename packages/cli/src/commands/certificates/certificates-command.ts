@@ -5,7 +5,8 @@ import { daysOption, waitOption, withFolderOptions } from '../../folder/folder-o
 
 const help = `
 These commands need the folder of meerkat init. In an adopted ensemble, you keep issuing the
-certificates yourself. meerkat status warns before they expire. See docs/guides/security.md.
+certificates yourself. meerkat status warns before they expire.
+See docs/guides/maintenance.md#users-and-certificates.
 
 Examples:
   meerkat certificates renew --folder cluster --dry-run

@@ -95,7 +95,7 @@ function planNotes(plan: RestorePlan, { file, options }: Report): (string | fals
       `the files of this member go on to ${stampText(unstored)}; to keep that, pass --source ${shellWord(file)}`,
     ...plan.products.map(
       ({ name, path }) =>
-        `${path} belongs to ${name}, with state outside the tree: see docs/reference/restore.md#applications-with-state-of-their-own before you start it`,
+        `${path} belongs to ${name}, with state outside the tree: see docs/guides/recovery.md#applications-with-state-of-their-own before you start it`,
     ),
   ];
 }

@@ -21,14 +21,14 @@ export const backupKeys: readonly ConfigurationKey[] = [
     'backup.store',
     store,
     null,
-    'a folder that all members share, or `s3://bucket/folder`; the server [backs up](backup.md) to it, tests the restore, and prunes; only in Meerkat',
+    'a folder that all members share, or `s3://bucket/folder`; the server [backs up](../guides/backup.md) to it, tests the restore, and prunes; only in Meerkat',
     'server.backup.store',
   ),
   supported(
     'backup.keyFile',
     path,
     null,
-    'the key that [encrypts](backup.md#encryption) the store; `MEERKAT_KEY_FILE` if not set; only in Meerkat',
+    'the key that [encrypts](../guides/backup.md#encrypt-the-backup) the store; `MEERKAT_KEY_FILE` if not set; only in Meerkat',
     'server.backup.keyFile',
   ),
   supported(
@@ -42,14 +42,14 @@ export const backupKeys: readonly ConfigurationKey[] = [
     'backup.drillInterval',
     orWord('never', duration('1s', '365d')),
     '1d',
-    'time between two [restore tests](backup.md#restore-tests-and-pruning), which begin a few uploads after they are due; with `never`, this member runs no restore test and no prune; only in Meerkat',
+    'time between two [restore tests](../guides/backup.md#restore-tests-and-pruning), which begin a few uploads after they are due; with `never`, this member runs no restore test and no prune; only in Meerkat',
     'server.backup.drillIntervalMs',
   ),
   supported(
     'backup.keep',
     orWord('forever', duration('1s', '36500d')),
     null,
-    'period that stays restorable; older backups are removed after each restore test; the default is `35d`, except for an [inherited store](backup.md#an-inherited-store); only in Meerkat',
+    'period that stays restorable; older backups are removed after each restore test; the default is `35d`, except for an [inherited store](../guides/backup.md#an-inherited-store); only in Meerkat',
     ({ server: { backup } }, keepMs) => {
       backup.keepMs = keepMs;
       backup.isKeepSet = true;

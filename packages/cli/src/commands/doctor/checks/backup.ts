@@ -27,7 +27,7 @@ function findingsOf(backup: BackupState | null, nowMs: number): Finding[] {
     return [
       warning(
         'this member has no backup',
-        'Run meerkat backup enable with --folder. Without an ensemble folder, add backup.store=<folder or s3://bucket/folder> to zoo.cfg, and restart the member. For ZooKeeper, see docs/reference/backup.md#back-up-zookeeper.',
+        'Run meerkat backup enable with --folder. Without an ensemble folder, add backup.store=<folder or s3://bucket/folder> to zoo.cfg, and restart the member. For ZooKeeper, see docs/guides/backup.md#back-up-zookeeper.',
       ),
     ];
   }
