@@ -89,6 +89,7 @@ peerTest('the console does only what the user has confirmed', ['chromium'], asyn
   };
 
   await suite.test('a second limit keeps the first, also from the command', async () => {
+    await connectAs('app:a');
     await visit(page, 'clients?tab=rules');
     await addRule('Limit', 'digest:app', 'Requests per second', '50');
     await see(row(page, 'digest:app'), '50 requests/s');
@@ -107,6 +108,7 @@ peerTest('the console does only what the user has confirmed', ['chromium'], asyn
   });
 
   await suite.test('a second confinement names the one that it replaces', async () => {
+    await connectAs('shop:s');
     await addRule('Confine', 'digest:shop', 'may write', '/a');
     await see(row(page, 'digest:shop'), 'writes /a');
     await addRule('Confine', 'digest:shop', 'may write', '/b');

@@ -54,6 +54,7 @@ export const ChangesQuery = Type.Object({
   session: Type.Optional(HexId),
   address: Type.Optional(Type.String({ description: 'The IP address of a client' })),
   user: Type.Optional(Type.String({ description: 'A part of an identity of a client' })),
+  identity: Type.Optional(Type.String({ description: 'A whole identity of a client' })),
   only: Type.Optional(ChangeTypes),
   limit: Type.Optional(
     Type.Integer({ minimum: 1, maximum: apiLimits.changesPageMax, description: 'Default: 100' }),

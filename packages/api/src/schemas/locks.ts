@@ -49,6 +49,10 @@ export const LocksQuery = Type.Object({
   path: Type.Optional(Path),
   waiting: flag('Lists only locks with waiters'),
   session: Type.Optional(HexId),
+  kind: Type.Optional(Lock.properties.kind),
+  heldMs: Type.Optional(
+    Type.Integer({ minimum: 0, description: 'Only locks that a client has held for longer' }),
+  ),
   limit: Type.Optional(Type.Integer({ minimum: 1, maximum: 1000, description: 'Default: 200' })),
   after: Type.Optional(Type.String({ description: '`next` of the previous page' })),
 });

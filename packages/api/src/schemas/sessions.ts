@@ -25,9 +25,7 @@ export const Session = Type.Object({
   connectedAtMs: nullable(TimeMs),
   silentMs: nullable(Type.Number({ description: 'Time since its last request or ping' })),
   lastOperation: nullable(Type.String({ description: 'As in `cons`: GETD, SETD, PING, ...' })),
-  requestsPerSecond: nullable(
-    Type.Number({ description: 'With pings, since the previous list or since it connected' }),
-  ),
+  requestsPerSecond: nullable(Type.Number({ description: 'With pings, in the last seconds' })),
   // ZooKeeper does not count these four.
   timeMsPerSecond: Type.Optional(CostRates.properties.timeMsPerSecond),
   bytesPerSecond: Type.Optional(CostRates.properties.bytesPerSecond),
@@ -66,6 +64,14 @@ export const EndedSession = Type.Object({
   wasConnected: Type.Boolean({ description: 'Whether it was connected at its end' }),
   disconnection: nullable(Disconnection),
   stalledMs: nullable(Type.Number({ description: 'Stalls of that member before an expiry' })),
+  wasMemberAway: Type.Optional(
+    Type.Boolean({ description: 'True if the leader had lost `memberId` at the expiry' }),
+  ),
+  memberStartedAtMs: Type.Optional({
+    ...TimeMs,
+    description: 'The start of `memberId`, if it has lost its evidence by that start',
+  }),
+  blockedAs: Type.Optional(Type.String({ description: 'The client of the rule that ended it' })),
   deleted: Type.Object({
     ephemerals: Type.Integer(),
     paths: Type.Array(Type.String(), { description: 'The first ones that the visitor may see' }),
@@ -102,6 +108,8 @@ export const SessionsQuery = Type.Object({
   ended: flag('Lists ended sessions, newest first'),
   address: Type.Optional(Type.String({ description: 'A part of `address:port`' })),
   user: Type.Optional(Type.String({ description: 'A part of an identity' })),
+  endpoint: Type.Optional(Type.String({ description: 'A whole address, or `address:port`' })),
+  identity: Type.Optional(Type.String({ description: 'A whole identity' })),
   path: Type.Optional(Path),
   sort: Type.Optional(
     Type.Enum(

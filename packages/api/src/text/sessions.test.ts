@@ -53,6 +53,8 @@ test('the Chinese sentences have the same numbers and no English word', () => {
     {},
     { silentMs: 400, stalledMs: 700, wasConnected: true },
     { silentMs: null, disconnection: null },
+    { disconnection: null, wasMemberAway: true, memberStartedAtMs: 59 },
+    { endedBy: 'operator', blockedAs: '10.0.0.9' },
     { endedBy: 'client' },
     { endedBy: 'operator', operator: '10.0.0.9' },
   ];

@@ -14,7 +14,11 @@ export function sessionEndSentences(session: Ended, wording: Wording): string[] 
   const { language } = wording;
   const evidence =
     session.endedBy === 'timeout'
-      ? [connectionSentence(session, wording), stallSentence(session, language)]
+      ? [
+          awaySentence(session, language),
+          connectionSentence(session, wording),
+          stallSentence(session, language),
+        ]
       : [];
   return [causeSentence(session, wording), ...evidence, deletedSentence(session, language)].filter(
     (sentence) => sentence !== null,
@@ -45,7 +49,9 @@ export function explainSession(session: Session, language: Language): string {
 }
 
 /** Returns the cause of a session's end for a table. */
-export function endedByText(endedBy: EndedSession['endedBy'], language: Language): string {
+export function endedByText({ endedBy, operator, blockedAs }: Ended, language: Language): string {
+  if (blockedAs !== undefined && operator === null)
+    return { en: 'blocked', zh: '被封禁' }[language];
   if (language === 'en') return endedBy;
   return { client: '客户端关闭', timeout: '超时', operator: '管理员关闭' }[endedBy];
 }
@@ -99,10 +105,14 @@ function causeSentence(session: Ended, wording: Wording): string {
 }
 
 function cause(session: Ended, language: Language): Record<Language, string> {
-  const { endedBy, operator, silentMs, timeoutMs } = session;
+  const { endedBy, operator, blockedAs, silentMs, timeoutMs } = session;
+  if (blockedAs !== undefined && operator === null)
+    return { en: `a rule blocked ${blockedAs}`, zh: `规则封禁了 ${blockedAs}` };
   if (endedBy === 'client') return { en: 'its client closed it', zh: '客户端主动关闭' };
   if (endedBy === 'operator') {
-    if (operator === null) return { en: 'an operator closed it', zh: '被管理员关闭' };
+    // Only the member that has closed it knows which of the two it was.
+    if (operator === null)
+      return { en: 'an operator or a rule closed it', zh: '被管理员或规则关闭' };
     return { en: `the operator ${operator} closed it`, zh: `被管理员 ${operator} 关闭` };
   }
   const timeout = elapsedText(timeoutMs, language);
@@ -128,22 +138,12 @@ function cause(session: Ended, language: Language): Record<Language, string> {
 
 function connectionSentence(session: Ended, wording: Wording): string {
   const { language } = wording;
-  const { disconnection, memberId } = session;
+  const { disconnection } = session;
   const witness = witnessOf(session);
   if (session.wasConnected) {
     return { en: 'Its connection was still open.', zh: '其连接当时仍未关闭。' }[language];
   }
-  if (disconnection === null) {
-    const none = {
-      en: `It was not connected to ${witness.en}.`,
-      zh: `它当时未连接到${witness.zh}。`,
-    };
-    const ask = {
-      en: `Member ${memberId} may know more.`,
-      zh: `成员 ${memberId} 可能有更多信息。`,
-    };
-    return paragraph([none[language], memberId === null ? null : ask[language]], language);
-  }
+  if (disconnection === null) return noRecordSentence(session, wording);
   const time = wording.time(disconnection.atMs);
   const reason = disconnection.reason === null ? '' : ` (${disconnection.reason})`;
   return {
@@ -162,12 +162,36 @@ function connectionSentence(session: Ended, wording: Wording): string {
   }[disconnection.by][language];
 }
 
+function awaySentence({ wasMemberAway, memberId }: Ended, language: Language): string | null {
+  if (wasMemberAway !== true) return null;
+  return {
+    en: `Its last known member, ${memberId}, was down or cut off from the leader.`,
+    zh: `它最后已知的 ${memberId} 号成员当时已停止，或与领导者失去联系。`,
+  }[language];
+}
+
+function noRecordSentence({ memberId, memberStartedAtMs }: Ended, wording: Wording): string {
+  if (memberStartedAtMs === undefined) {
+    return {
+      en: 'How its last connection ended is not known.',
+      zh: '无法得知其最后一个连接是如何结束的。',
+    }[wording.language];
+  }
+  const time = wording.time(memberStartedAtMs);
+  return {
+    en: `${memberId === null ? 'The server' : `Member ${memberId}`} started again at ${time}, and has not seen the client since.`,
+    zh: `${memberId === null ? '服务器' : `${memberId} 号成员`}于 ${time} 重新启动，此后未再见到该客户端。`,
+  }[wording.language];
+}
+
 function stallSentence(session: Ended, language: Language): string | null {
   const { stalledMs } = session;
   const { subject, zh } = witnessOf(session);
   if (stalledMs === null) return null;
   // Shorter delays are no stalls.
   if (stalledMs < 100) {
+    // It would clear a member that had no part in the connection.
+    if (!session.wasConnected && session.disconnection === null) return null;
     return { en: `${subject} did not stall meanwhile.`, zh: `其间${zh}没有停顿。` }[language];
   }
   const stall = elapsedText(stalledMs, language);

@@ -164,7 +164,7 @@ function endedColumns(nowMs: number): Column<EndedSession>[] {
   const tones = { client: 'dim', timeout: 'red', operator: 'yellow' } as const;
   return [
     { title: 'ENDED', cell: ({ endedAtMs }) => wording.time(endedAtMs) },
-    { title: 'CAUSE', cell: ({ endedBy }) => [endedByText(endedBy, 'en'), tones[endedBy]] },
+    { title: 'CAUSE', cell: (end) => [endedByText(end, 'en'), tones[end.endedBy]] },
     numberColumn(
       'SILENT',
       ({ silentMs }) => silentMs,

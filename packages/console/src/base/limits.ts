@@ -48,6 +48,8 @@ export const limits = {
   unpackedBytes: 4_194_304,
   /** Texts that differ in more lines are shown as replaced completely. */
   diffEdits: 500,
+  /** Lines that are shown of one run of added or removed lines. */
+  differingLines: 4096,
   /** Equal lines that are shown on each side of a difference. */
   contextLines: 2,
   /** Height of a virtual list. Firefox ignores heights above about 17 million pixels. */

@@ -1,11 +1,14 @@
+import { isHexId, parseEndpoint, userFilter } from '../base/client-names.ts';
 import { useServerNow } from '../base/clock.ts';
 import { route, setParameters } from '../base/navigation.ts';
 import { normalisePath } from '../base/paths.ts';
+import type { Parameters } from '../base/route.ts';
 import { useChangeCount } from '../data/use-change-count.ts';
 import { t } from '../language/translate.ts';
 import { Button, Switch } from '../widgets/buttons.tsx';
 import { Filter } from '../widgets/fields.tsx';
 import { ScreenHeading } from '../widgets/layout.tsx';
+import { Notice } from '../widgets/status.tsx';
 import { ChangeList, operations } from './change-list.tsx';
 
 /** The changes in the transaction log, by subtree, operation, client and time. */
@@ -14,7 +17,7 @@ export function ChangesScreen() {
   const path = typed && normalisePath(typed);
   // An open change would move away while the user reads it.
   const version = useChangeCount(live && !open ? (path ?? '/') : undefined);
-  const byClient = client?.startsWith('0x') ? { session: client } : { address: client };
+  const byClient = clientFilter(client?.trim() ?? '');
   return (
     <>
       <ScreenHeading
@@ -53,23 +56,40 @@ export function ChangesScreen() {
           <Bound label={t('From')} parameter="from" />
           <Bound label={t('To')} parameter="to" />
         </div>
-        <ChangeList filter={{ path, only, user, from, to, ...byClient }} version={version} />
+        {byClient ? (
+          <ChangeList
+            filter={{ path, only, from, to, ...userFilter(user), ...byClient }}
+            version={version}
+          />
+        ) : (
+          <Notice tone="info">
+            {t('Type a whole session id or address, as in 0x100a3f20004 or 10.0.3.7.')}
+          </Notice>
+        )}
       </div>
     </>
   );
 }
 
+/** Returns undefined for a text that names no client. The log has no ports. */
+function clientFilter(text: string): Parameters | undefined {
+  if (text === '' || isHexId(text)) return { session: text.toLowerCase() };
+  const endpoint = parseEndpoint(text);
+  return endpoint && { address: endpoint.address };
+}
+
 /** Sets the bounds by the clock of the server, which has given the changes their times. */
 function LastMinute() {
-  const from = Math.round(useServerNow()) - 60_000;
+  const from = 1000 * Math.floor(useServerNow() / 1000) - 60_000;
   const set = () => setParameters({ from, to: undefined, page: undefined, open: undefined });
   return <Button onClick={set}>{t('Last minute')}</Button>;
 }
 
 /**
  * A bound in local time. The URL has it in ms, so that a link means the same in every time zone.
+ * The upper one includes the whole minute or second that it shows.
  */
-function Bound({ label, parameter }: { label: string; parameter: string }) {
+function Bound({ label, parameter }: { label: string; parameter: 'from' | 'to' }) {
   const value = route.value.parameters[parameter];
   const set = (next: number | undefined) =>
     setParameters({ [parameter]: next, page: undefined, open: undefined });
@@ -79,16 +99,19 @@ function Bound({ label, parameter }: { label: string; parameter: string }) {
         {label} {value}
       </Button>
     );
+  const isEnd = parameter === 'to';
+  const stepMs = !value || (Number(value) + Number(isEnd)) % 60_000 === 0 ? 60_000 : 1000;
   // The Swedish format is that of ISO 8601.
-  const local =
-    value && new Date(Number(value)).toLocaleString('sv').replace(' ', 'T').slice(0, 16);
+  const local = value && new Date(Number(value)).toLocaleString('sv').replace(' ', 'T');
+  const choose = (text: string) => set(Date.parse(text) + (isEnd ? stepMs - 1 : 0) || undefined);
   return (
     <label class="inline bound">
       {label}
       <input
         type="datetime-local"
-        value={local ?? ''}
-        onChange={(event) => set(Date.parse(event.currentTarget.value) || undefined)}
+        step={stepMs / 1000}
+        value={local?.slice(0, stepMs === 1000 ? 19 : 16) ?? ''}
+        onChange={(event) => choose(event.currentTarget.value)}
       />
     </label>
   );

@@ -8,7 +8,7 @@ import { linkTo, withQuery } from '../base/route.ts';
 import { Code } from '../content/code.tsx';
 import { useWriteButton, Visit } from '../data/access.ts';
 import { failConfirmed, type Job } from '../data/job.ts';
-import { getJson, send } from '../data/request.ts';
+import { getJson, RequestError, send, znodeUrl } from '../data/request.ts';
 import { useAction } from '../data/use-action.ts';
 import { language, t } from '../language/translate.ts';
 import { Button } from '../widgets/buttons.tsx';
@@ -33,12 +33,17 @@ export function UndoButton({ onClick }: { onClick: () => void }) {
 
 /** Takes a change back, after the user has seen the plan. Then it shows the znode. */
 export function UndoDialog({ change, onClose }: { change: Change; onClose: () => void }) {
-  const { path } = change.folded ?? change;
+  const [subject, setSubject] = useState<Subject>({ change });
+  const { path } = subject.change.folded ?? subject.change;
   const ask = (job: Job, body: UndoBody) => send<UndoReport>('POST', '/undo', body, job.headers());
   const [report, setReport] = useState<UndoReport>();
   const planning = useAction();
   const plan = () =>
-    planning.run(async (job) => setReport(await ask(job, await selectionOf(change))));
+    planning.run(async (job) => {
+      const next = await subjectOf(change);
+      setSubject(next);
+      setReport(await ask(job, await selectionOf(next.change)));
+    });
   useEffect(plan, []);
   const undo = async (shown: UndoReport, job: Job) => {
     const { selection, digest } = shown;
@@ -65,9 +70,49 @@ export function UndoDialog({ change, onClose }: { change: Change; onClose: () =>
       <Failure error={planning.error} />
       {planning.isRunning && <div class="placeholder" />}
       <Progress action={planning} />
-      {report && (report.conflicts.length > 0 ? <Conflicts {...report} /> : <Plan {...report} />)}
+      {subject.change !== change && (
+        <Notice tone="info">
+          {t('{part} was deleted with {path}, and can only return with it.', {
+            part: (change.folded ?? change).path,
+            path,
+          })}
+        </Notice>
+      )}
+      {report && report.conflicts.length === 0 && <Plan {...report} />}
+      {report && report.conflicts.length > 0 && (
+        <Conflicts {...report} missing={subject.missing} onLeave={onClose} />
+      )}
     </WriteDialog>
   );
+}
+
+/** The change that a press on Undo takes back. */
+interface Subject {
+  readonly change: Change;
+  /** The highest ancestor that a later change has deleted. */
+  readonly missing?: string;
+}
+
+/** The changes of a subtree can show only a part of the deletion of an ancestor. */
+async function subjectOf(change: Change): Promise<Subject> {
+  const missing = await highestMissing(parentOf((change.folded ?? change).path));
+  if (missing === undefined) return { change };
+  const url = withQuery('/changes', { path: missing, fold: true, only: 'delete', limit: 1 });
+  const [deletion] = (await getJson<ChangesPage>(url)).changes;
+  const isPart =
+    change.type === 'delete' &&
+    deletion?.folded?.path === missing &&
+    deletion.session === change.session &&
+    BigInt(deletion.folded.from) <= BigInt(change.zxid);
+  return isPart ? { change: deletion } : { change, missing };
+}
+
+async function highestMissing(path: string): Promise<string | undefined> {
+  if (path === '/') return undefined;
+  const error = await getJson(znodeUrl(path, { acl: true })).then(() => undefined, RequestError.of);
+  return error?.body.code === 'NONODE'
+    ? ((await highestMissing(parentOf(path))) ?? path)
+    : undefined;
 }
 
 /** One transaction goes back as a whole, so a move leaves no copy. */
@@ -89,11 +134,22 @@ async function selectionOf({ zxid: to, session, folded, ...change }: Change): Pr
   return (await countOf()) === 1 ? limited : whole;
 }
 
-function Conflicts({ conflicts }: UndoReport) {
+function Conflicts(props: UndoReport & { missing: string | undefined; onLeave: () => void }) {
+  const { conflicts, missing } = props;
+  const path = missing ?? conflicts[0]?.path ?? '/';
+  const link = (
+    <a class="button" href={linkTo('changes', { path })} onClick={props.onLeave}>
+      {t('Changes of {path}', { path })}
+    </a>
+  );
   return (
     <>
-      <Notice tone="critical">{t('Later changes are in the way. Undo them first.')}</Notice>
-      <Lines lines={conflicts.map(({ path, reason }) => `${path} ${reason}`)} />
+      <Notice tone="critical" action={link}>
+        {missing === undefined
+          ? t('These znodes are in the way. If a later change is the cause, undo that first.')
+          : t('{path} was deleted later. Undo that first.', { path })}
+      </Notice>
+      <Lines lines={conflicts.map((each) => `${each.path} ${each.reason}`)} />
     </>
   );
 }

@@ -43,7 +43,11 @@ export function Chart({ chart, history, isLarge = false }: ChartProps & { isLarg
         ))}
       </p>
       <small class="peak">
-        {peak === null ? t('No measurements') : t('peak {value}', { value: chart.format(peak) })}
+        {peak === null
+          ? t('No measurements')
+          : t(history.stepSeconds > 1 ? 'highest minute {value}' : 'peak {value}', {
+              value: chart.format(peak),
+            })}
       </small>
       <div ref={element} class={isLarge ? 'plot large' : 'plot'} aria-hidden="true" />
       <small class="time-axis">
@@ -71,7 +75,9 @@ export function ChartTable({ chart, history }: ChartProps) {
   return (
     <>
       <small class="peak">
-        {t('peak per {span}', { span: formatSpan(step * history.stepSeconds * 1000) })}
+        {t(history.stepSeconds > 1 ? 'highest minute per {span}' : 'peak per {span}', {
+          span: formatSpan(step * history.stepSeconds * 1000),
+        })}
       </small>
       <Scroller label={t(chart.title)}>
         <Table label={t(chart.title)} columns={columns} rows={ends} keyOf={(end) => length - end} />

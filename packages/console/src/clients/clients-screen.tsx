@@ -1,5 +1,6 @@
 import type { EndedSessionList, SessionList } from '@meerkat/api';
 import { sessionsSummary } from '@meerkat/api/text';
+import { addressFilter, userFilter } from '../base/client-names.ts';
 import { limits } from '../base/limits.ts';
 import { linkWith, route } from '../base/navigation.ts';
 import { normalisePath } from '../base/paths.ts';
@@ -59,7 +60,11 @@ function ClientTabs() {
 
 function Sessions() {
   const { ended, address, user, path, sort, page } = route.value.parameters;
-  const filter = { address, user, path: path && normalisePath(path) };
+  const filter = {
+    ...addressFilter(address),
+    ...userFilter(user),
+    path: path && normalisePath(path),
+  };
   const url = withQuery('/sessions', {
     ...filter,
     ended,

@@ -22,7 +22,14 @@ export function Costs() {
           {groups.map(
             ([group, title]) =>
               list[group].length > 0 && (
-                <Section key={group} title={t(title)}>
+                <Section
+                  key={group}
+                  title={t(title)}
+                  note={
+                    group === 'subtree' &&
+                    t('Without the bytes of short replies. A multi counts for its first path.')
+                  }
+                >
                   <div class="card">
                     <Table
                       label={t(title)}

@@ -1,4 +1,4 @@
-import type { Rule, RuleList } from '@meerkat/api';
+import type { Rule, RuleBody, RuleList } from '@meerkat/api';
 import { laxMemberText, ruleText } from '@meerkat/api/text';
 import { useContext, useState } from 'preact/hooks';
 import { limits } from '../base/limits.ts';
@@ -13,6 +13,7 @@ import { Empty } from '../widgets/layout.tsx';
 import { Loaded } from '../widgets/loaded.tsx';
 import { Notice } from '../widgets/status.tsx';
 import { type Column, Table } from '../widgets/table.tsx';
+import { ruleFields, ruleOf } from './rule-form.ts';
 
 /** The rules for users and addresses, and the members that do not enforce them. */
 export function Rules() {
@@ -86,39 +87,36 @@ function RuleDialog({ onClose }: { onClose: () => void }) {
   const [kind, setKind] = useState<Rule['kind']>('block');
   const [client, setClient] = useState('');
   const [texts, setTexts] = useState<Readonly<Record<string, string>>>({});
-  const [checked, setChecked] = useState<{ form: string; warnings: readonly string[] }>();
-  const filled = fields[kind].filter(({ name }) => texts[name]?.trim());
-  const values = filled.map(({ name, parse }) => [name, parse(texts[name]?.trim() ?? '')] as const);
-  const body = { kind, client: client.trim(), ...Object.fromEntries(values) };
+  const [checked, setChecked] = useState<Warnings & { form: string }>();
   // Warnings are confirmed only for the input that has caused them.
-  const form = JSON.stringify(body);
-  const shown = checked?.form === form ? checked.warnings : [];
+  const form = JSON.stringify([kind, client, texts]);
+  const shown = checked?.form === form ? checked : undefined;
   const submit = async () => {
-    const warnings = shown.length > 0 ? [] : await warningsOf(body);
-    if (warnings.length > 0) return setChecked({ form, warnings });
+    const body = ruleOf(kind, client, texts);
+    const warnings = shown ? undefined : await warningsOf(body);
+    if (warnings?.texts.length) return setChecked({ form, ...warnings });
     await send('POST', '/rules', body);
     onClose();
   };
-  const confirmText = kind === 'block' ? t('Block and end its sessions') : t('Replace the rule');
   const options = (['block', 'limit', 'confine'] as const).map(
     (each) => [each, t(kindTexts[each])] as const,
   );
   return (
     <WriteDialog
       title={t('Add rule')}
-      submitText={shown.length > 0 ? confirmText : t('Add rule')}
-      isDangerous={shown.length > 0}
+      submitText={shown?.confirmText ?? t('Add rule')}
+      isDangerous={shown !== undefined}
       canSubmit={client.trim() !== ''}
       onSubmit={submit}
       onClose={onClose}
     >
       <Choice label={t('Rule')} value={kind} options={options} onChange={setKind} />
       <Field
-        label={t('Client, as in ip:10.0.3.7 or x509:CN=orders')}
+        label={t('Client, as in 10.0.3.7 or x509:CN=orders')}
         value={client}
         onInput={setClient}
       />
-      {fields[kind].map(({ name, label }) => (
+      {ruleFields[kind].map(({ name, label }) => (
         <Field
           key={name}
           label={t(label)}
@@ -126,7 +124,7 @@ function RuleDialog({ onClose }: { onClose: () => void }) {
           onInput={(text) => setTexts({ ...texts, [name]: text })}
         />
       ))}
-      {shown.map((text) => (
+      {shown?.texts.map((text) => (
         <Notice key={text} tone="warning" isAlert>
           {text}
         </Notice>
@@ -135,22 +133,31 @@ function RuleDialog({ onClose }: { onClose: () => void }) {
   );
 }
 
-/** Returns the losses that a rule causes. A limit has none: it keeps the other rate. */
-async function warningsOf(body: Pick<Rule, 'kind' | 'client'>): Promise<string[]> {
+/** The reasons to think again before a rule is added, and the label of the button that adds it. */
+interface Warnings {
+  readonly texts: readonly string[];
+  readonly confirmText: string;
+}
+
+async function warningsOf(body: RuleBody): Promise<Warnings> {
   const { kind, client } = body;
-  if (kind === 'limit') return [];
   const { connections } = await send<RuleList>('POST', '/rules', { ...body, dryRun: true });
   const { rules, nowMs } = await getJson<RuleList>('/rules');
+  // A limit loses nothing: it keeps the other rate.
   const replaced = rules
-    .filter((rule) => rule.kind === kind && rule.client === client)
+    .filter((rule) => kind !== 'limit' && rule.kind === kind && rule.client === client)
     .map((rule) => ruleText(rule, nowMs, language.value))
     .map((effect) =>
       t('This replaces the present rule of {client}: {effect}.', { client, effect }),
     );
-  return kind === 'block' ? [blockWarning(client, connections), ...replaced] : replaced;
+  const isBlock = kind === 'block';
+  const texts =
+    isBlock || connections === 0 ? [sessionsWarning(client, connections), ...replaced] : replaced;
+  if (isBlock) return { texts, confirmText: t('Block and end its sessions') };
+  return { texts, confirmText: replaced.length > 0 ? t('Replace the rule') : t('Add it anyway') };
 }
 
-function blockWarning(client: string, count: number | undefined): string {
+function sessionsWarning(client: string, count: number | undefined): string {
   if (count === 0) return t('{client} has no connected session. Check the name.', { client });
   if (count === undefined) {
     return t(
@@ -159,27 +166,9 @@ function blockWarning(client: string, count: number | undefined): string {
     );
   }
   return t(
-    '{client} has {count} connected {count|session|sessions}. A block ends {count|it|them} at once, with all locks and ephemerals.',
+    '{client} has {count} connected {count|session|sessions}. A block ends {count|it|them}, with all locks and ephemerals.',
     { client, count },
   );
 }
 
 const kindTexts = { block: 'Block', limit: 'Limit', confine: 'Confine' } as const;
-
-/** A text that is no number stays one, so that the server refuses it. */
-const times = (factor: number) => (text: string) => Math.round(factor * Number(text)) || text;
-const paths = (text: string) => text.split(',').map((path) => path.trim());
-
-const fields = {
-  block: [
-    { name: 'durationMs', label: 'Minutes; empty until it is removed', parse: times(60_000) },
-  ],
-  limit: [
-    { name: 'requestsPerSecond', label: 'Requests per second on each member', parse: times(1) },
-    { name: 'bytesPerSecond', label: 'Bytes per second on each member', parse: times(1) },
-  ],
-  confine: [
-    { name: 'write', label: 'Subtrees that it may write, with commas', parse: paths },
-    { name: 'read', label: 'Subtrees that it may only read, with commas', parse: paths },
-  ],
-} as const;

@@ -62,7 +62,7 @@ export function SessionState({ session }: { session: Session | EndedSession }) {
   return (
     <Badge tone={tone} icon={tone}>
       {isEnded
-        ? endedByText(session.endedBy, language.value)
+        ? endedByText(session, language.value)
         : sessionStateText(session.state, language.value)}
     </Badge>
   );

@@ -7,11 +7,11 @@ export function decode({ data, encoding }: ZnodeData): Uint8Array<ArrayBuffer> {
   return Uint8Array.from(atob(data ?? ''), (character) => character.charCodeAt(0));
 }
 
-/** The first `limits.hexBytes` bytes, 16 in a line, with offset and printable characters. */
-export function hexDump(bytes: Uint8Array): string {
+/** The first bytes, 16 in a line, with offset and printable characters. */
+export function hexDump(bytes: Uint8Array, bytesMax: number = limits.hexBytes): string {
   const hex = (value: number, digits: number) => value.toString(16).padStart(digits, '0');
   const lines: string[] = [];
-  for (let offset = 0; offset < Math.min(bytes.length, limits.hexBytes); offset += 16) {
+  for (let offset = 0; offset < Math.min(bytes.length, bytesMax); offset += 16) {
     const line = [...bytes.subarray(offset, offset + 16)];
     const numbers = line.map((byte) => hex(byte, 2)).join(' ');
     const characters = String.fromCharCode(...line).replace(/[^ -~]/g, '.');

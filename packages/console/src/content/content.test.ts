@@ -4,6 +4,7 @@ import { gzipSync } from 'node:zlib';
 import fc from 'fast-check';
 import { limits } from '../base/limits.ts';
 import { decode, gunzip, hexDump } from './bytes.ts';
+import { compareTexts, indented } from './compare.ts';
 import { fromEditable, toEditable } from './editable.ts';
 import { indentJson } from './json.ts';
 
@@ -41,4 +42,29 @@ test('gzip data is unpacked unless it is damaged or too large', async () => {
   assert.equal(await gunzip(packed('配置')), '配置');
   assert.equal(await gunzip(packed('text').fill(7, 10)), undefined);
   assert.equal(await gunzip(packed('x'.repeat(limits.unpackedBytes + 1))), undefined);
+});
+
+test('a difference in white space alone is visible', () => {
+  for (const [from, to] of [
+    ['a', 'a\n'],
+    ['a\n', 'a\r\n'],
+    ['a b', 'a\tb'],
+    ['a b', 'a\u00a0b'],
+  ] as const) {
+    const { kind, blocks } = compareTexts(from, to, indented);
+    const lines = blocks.flatMap(({ value }) => value);
+    assert.equal(kind, 'whiteSpace');
+    assert.equal(new Set(lines).size, 2);
+    assert.doesNotMatch(lines.join(''), /\s/);
+  }
+});
+
+test('too many differences still begin at the first one', () => {
+  const lines = Array.from({ length: 10_000 }, (_, at) => `line ${at}`);
+  const changed = lines.map((line, at) => (at < 8000 ? line : `${line}!`));
+  const { blocks } = compareTexts(lines.join('\n'), changed.join('\n'));
+  assert.deepEqual(
+    blocks.map(({ value }) => value[0]),
+    ['line 0', 'line 8000', 'line 8000!'],
+  );
 });

@@ -1,56 +1,47 @@
-import type { ZnodeData } from '@meerkat/api';
-import { readableData } from '@meerkat/api/text';
-import { diffLines } from 'diff';
 import { useMemo } from 'preact/hooks';
 import { limits } from '../base/limits.ts';
 import { t } from '../language/translate.ts';
 import { Scroller } from '../widgets/layout.tsx';
-import { decode, hexDump } from './bytes.ts';
-import { indentJson, isJson } from './json.ts';
+import { compareTexts, indented } from './compare.ts';
+
+interface DifferenceProps {
+  label: string;
+  from: string;
+  to: string;
+  /** Whether JSON is compared as it is, and not indented. */
+  isVerbatim?: boolean;
+}
 
 /** The lines that differ between two texts, among those that are equal. */
-export function Difference({ label, from, to }: { label: string; from: string; to: string }) {
-  const blocks = useMemo(() => compare(from, to), [from, to]);
-  return (
-    <Scroller label={label}>
-      <pre class="code difference">
-        {blocks.map(({ value, added, removed }, index) => {
-          const lines = value.replace(/\n$/, '').split('\n');
-          if (added) return <ins key={index}>{signed('+', lines)}</ins>;
-          if (removed) return <del key={index}>{signed('−', lines)}</del>;
-          return <span key={index}>{signed(' ', folded(lines))}</span>;
-        })}
-      </pre>
-    </Scroller>
+export function Difference({ label, from, to, isVerbatim }: DifferenceProps) {
+  const { kind, blocks } = useMemo(
+    () => compareTexts(from, to, isVerbatim ? undefined : indented),
+    [from, to, isVerbatim],
   );
-}
-
-/**
- * Data in a form that can be compared by lines: indented JSON, text, or a hex dump after what is
- * readable in it.
- */
-export function comparable(encoded: ZnodeData): string {
-  if (encoded.encoding !== 'base64') return indented(encoded.data ?? '');
-  const bytes = decode(encoded);
-  const readable = readableData(bytes);
-  if (readable === null || readable.form === 'hex') return hexDump(bytes);
-  return `${indented(readable.text)}\n\n${hexDump(bytes)}`;
-}
-
-function indented(text: string): string {
-  return isJson(text) ? indentJson(text) : text;
-}
-
-function compare(from: string, to: string) {
-  const replaced = [
-    { value: from, added: false, removed: true },
-    { value: to, added: true, removed: false },
-  ];
-  return diffLines(from, to, { maxEditLength: limits.diffEdits }) ?? replaced;
+  return (
+    <>
+      {kind === 'equal' && <p class="muted">{t('Nothing differs.')}</p>}
+      {kind === 'whiteSpace' && <p class="muted">{t('Only white space differs.')}</p>}
+      <Scroller label={label}>
+        <pre class="code difference">
+          {blocks.map(({ value, added, removed }, index) => {
+            if (added) return <ins key={index}>{signed('+', shortened(value))}</ins>;
+            if (removed) return <del key={index}>{signed('−', shortened(value))}</del>;
+            return <span key={index}>{signed(' ', folded(value))}</span>;
+          })}
+        </pre>
+      </Scroller>
+    </>
+  );
 }
 
 function signed(sign: string, lines: readonly string[]): string {
   return lines.map((line) => `${sign} ${line}`).join('\n');
+}
+
+function shortened(lines: readonly string[]): readonly string[] {
+  const count = lines.length - limits.differingLines;
+  return count > 0 ? [...lines.slice(0, -count), t('and {count} more', { count })] : lines;
 }
 
 /** Leaves out the middle of many equal lines, so that no difference is far below the others. */

@@ -41,6 +41,11 @@ export function readOnlyReason(visitor: SignInState | undefined): string {
   return t('To make changes, sign in as a user that an ACL names.');
 }
 
+/** Whether the identity of the visitor comes from a certificate, which no page can withdraw. */
+export function hasOnlyCertificate({ identity, certificate }: SignInState): boolean {
+  return identity?.scheme === 'x509' && identity.user === certificate;
+}
+
 /** The name of the cluster; without one, the hosts of its members. */
 export function clusterName(server: ServerLabel | undefined): string {
   return server?.clusterName ?? ([...new Set(server?.hosts)].join(', ') || location.hostname);

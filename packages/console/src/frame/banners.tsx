@@ -2,7 +2,7 @@ import type { Cluster } from '@meerkat/api';
 import { clusterLevel, summaryText } from '@meerkat/api/text';
 import { useContext } from 'preact/hooks';
 import { route } from '../base/navigation.ts';
-import { Visit } from '../data/access.ts';
+import { hasOnlyCertificate, Visit } from '../data/access.ts';
 import type { Query } from '../data/use-query.ts';
 import { formatMoment } from '../language/format.ts';
 import { language, t } from '../language/translate.ts';
@@ -24,9 +24,16 @@ export function Banners({ cluster: { data, error } }: { cluster: Query<Cluster> 
       </p>
       {data && <Failure error={error} action={other && <ConsoleLink member={other} />} />}
       {isCritical && !error && <Outage cluster={data} />}
-      {visitor?.identity && !visitor.proved && (
+      {visitor?.identity && (!visitor.proved || visitor.isCredentialUnproved) && (
         <Notice tone="warning" isAlert>
-          <Prose text={t('No ACL names `{user}`. Check the password.', visitor.identity)} />
+          <Prose
+            text={t(
+              hasOnlyCertificate(visitor)
+                ? 'No ACL names your certificate `{user}`.'
+                : 'No ACL names `{user}`. Check the password.',
+              visitor.identity,
+            )}
+          />
         </Notice>
       )}
     </>

@@ -1,6 +1,7 @@
 import type { ChildrenPage } from '@meerkat/api';
 import { childPath, parentOf, znodeName } from '@meerkat/protocol';
 import { useState } from 'preact/hooks';
+import { addressFilter, isHexId, userFilter } from '../base/client-names.ts';
 import { limits } from '../base/limits.ts';
 import { navigate } from '../base/navigation.ts';
 import { normalisePath } from '../base/paths.ts';
@@ -85,7 +86,7 @@ function useSuggestions(text: string): Suggestion[] {
     limit: limits.suggestions,
   });
   const query = useQuery<ChildrenPage>(url);
-  if (/^0x[\da-f]{1,16}$/i.test(text)) {
+  if (isHexId(text)) {
     return [
       { screen: 'clients', text: t('Session {id}', { id: text }), parameters: { session: text } },
       {
@@ -98,13 +99,20 @@ function useSuggestions(text: string): Suggestion[] {
   const names = (query.url === url && query.data?.children) || [];
   const paths = names.map((name) => childPath(parent, name));
   const isPath = text === '' || text.includes('/');
-  if (isPath && (paths.length === 0 || znodeName(text) === '')) paths.unshift(normalisePath(text));
-  const znodes = paths.map(
+  // Enter opens the typed path, even if it does not exist and a longer one does.
+  const znodes = (isPath ? [...new Set([normalisePath(text), ...paths])] : paths).map(
     (path): Suggestion => ({ screen: 'tree', text: path, parameters: { path } }),
   );
-  if (isPath) return znodes;
-  const clients = /^[\d.]+$|^[[\]\da-f.]*:[[\]\da-f.:]*$/.test(text)
-    ? { text: t('Clients at {address}', { address: text }), parameters: { address: text } }
-    : { text: t('Clients of the user {user}', { user: text }), parameters: { user: text } };
-  return [...znodes, { screen: 'clients', ...clients }];
+  return isPath ? znodes : [...znodes, { screen: 'clients', ...clientsOf(text) }];
+}
+
+function clientsOf(text: string): Omit<Suggestion, 'screen'> {
+  const [address, user] = [{ address: text }, { user: text }];
+  if (addressFilter(text).endpoint)
+    return { text: t('Clients at {address}', address), parameters: address };
+  if (/^[\d.]+$|^[[\]\da-f.]*:[[\]\da-f.:]*$/.test(text))
+    return { text: t('Clients with {address} in their address', address), parameters: address };
+  if (userFilter(text).identity)
+    return { text: t('Clients of the user {user}', user), parameters: user };
+  return { text: t('Clients with {user} in their user', user), parameters: user };
 }

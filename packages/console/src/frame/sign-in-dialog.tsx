@@ -1,5 +1,7 @@
+import type { SignInState } from '@meerkat/api';
 import { useContext, useState } from 'preact/hooks';
-import { changesAllowedUntilMs, Visit } from '../data/access.ts';
+import { discardDraft } from '../content/draft.ts';
+import { changesAllowedUntilMs, hasOnlyCertificate, Visit } from '../data/access.ts';
 import { localKey } from '../data/local-key.ts';
 import { send } from '../data/request.ts';
 import { useAction } from '../data/use-action.ts';
@@ -19,16 +21,10 @@ export function SignInDialog({ onClose }: { onClose: () => void }) {
   const [scheme, setScheme] = useState(schemes[0] ?? 'digest');
   const [user, setUser] = useState('');
   const [secret, setSecret] = useState('');
-  const signOut = useAction();
   const isDigest = scheme === 'digest';
   const finish = () => {
     changesAllowedUntilMs.set(0);
     onClose();
-  };
-  const leave = () => {
-    // The key applies again after the sign-out of another identity.
-    if (!visitor?.identity) localKey.set('');
-    return send('DELETE', '/sign-in').then(finish);
   };
   const auth = isDigest ? `${user}:${secret}` : secret;
   return (
@@ -45,19 +41,16 @@ export function SignInDialog({ onClose }: { onClose: () => void }) {
       {visitor?.signInLink && !visitor.superuser && !visitor.identity && (
         <LinkNotice link={visitor.signInLink} />
       )}
-      {(visitor?.identity || visitor?.superuser) && (
-        <Notice
-          tone="info"
-          action={<Button onClick={() => signOut.run(leave)}>{t('Sign out')}</Button>}
-        >
-          {visitor.identity ? (
-            <Prose text={t('You are signed in as `{scheme}:{user}`.', visitor.identity)} />
-          ) : (
-            t('You are signed in as the user that has started this server.')
-          )}
-        </Notice>
+      {visitor?.hasSuperuser === false && !visitor.superuser && (
+        <p class="muted">
+          <Prose
+            text={t(
+              'This server has no superuser. Set `DigestAuthenticationProvider.superDigest` to get one.',
+            )}
+          />
+        </p>
       )}
-      <Failure error={signOut.error} />
+      {visitor && <SignedIn visitor={visitor} onSignedOut={finish} />}
       {schemes.length > 1 && (
         <Choice
           label={t('Scheme')}
@@ -81,6 +74,46 @@ export function SignInDialog({ onClose }: { onClose: () => void }) {
         </Notice>
       )}
     </FormDialog>
+  );
+}
+
+/** The present identities, with the button that signs out if that has an effect. */
+function SignedIn({ visitor, onSignedOut }: { visitor: SignInState; onSignedOut: () => void }) {
+  const { identity, superuser, certificate } = visitor;
+  const signOut = useAction();
+  const leave = async () => {
+    // The next user of this browser may not be allowed to read the edited value.
+    if (!discardDraft()) return;
+    // The key applies again after the sign-out of another identity.
+    if (!identity) localKey.set('');
+    await send('DELETE', '/sign-in').then(onSignedOut);
+  };
+  return (
+    <>
+      {(identity || superuser) && !hasOnlyCertificate(visitor) && (
+        <Notice
+          tone="info"
+          action={<Button onClick={() => signOut.run(leave)}>{t('Sign out')}</Button>}
+        >
+          {identity ? (
+            <Prose text={t('You are signed in as `{scheme}:{user}`.', identity)} />
+          ) : (
+            t('You are signed in as the user that has started this server.')
+          )}
+        </Notice>
+      )}
+      {certificate !== undefined && (
+        <Notice tone="info">
+          <Prose
+            text={t(
+              'Your browser shows the certificate `{certificate}`. Its rights apply until you close the browser.',
+              { certificate },
+            )}
+          />
+        </Notice>
+      )}
+      <Failure error={signOut.error} />
+    </>
   );
 }
 

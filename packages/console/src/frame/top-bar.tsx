@@ -89,7 +89,8 @@ export function TopBar({ cluster }: { cluster: Query<Cluster> }) {
 function Access() {
   const { visitor } = useContext(Visit);
   const leftMs = useChangesLeftMs();
-  const user = visitor?.identity?.user ?? (visitor?.superuser ? t('Local user') : undefined);
+  const proved = visitor?.isCredentialUnproved ? visitor.certificate : visitor?.identity?.user;
+  const user = proved ?? (visitor?.superuser ? t('Local user') : undefined);
   const name = user && visitor?.superuser ? t('{user} (superuser)', { user }) : user;
   const toggle = () =>
     changesAllowedUntilMs.set(leftMs > 0 ? 0 : Date.now() + limits.changesAllowedMs);

@@ -59,6 +59,8 @@ export const clientsTexts = {
   Recursive: '递归',
 
   Costs: '开销',
+  'Without the bytes of short replies. A multi counts for its first path.':
+    '不含短响应的字节数。multi 计入其第一个路径。',
   'Over all members and the last seconds, with sessions that have ended.':
     '汇总所有成员最近几秒的数据，包括已结束的会话。',
   'No clients.': '没有客户端。',
@@ -85,8 +87,8 @@ export const clientsTexts = {
   '{client} has no connected session. Check the name.': '{client} 没有已连接的会话。请检查名称。',
   'This ends all sessions of {client} at once, with their locks and ephemerals. They could not be counted.':
     '这将立即结束 {client} 的所有会话，其锁和临时节点也随之消失。无法统计会话数量。',
-  '{client} has {count} connected {count|session|sessions}. A block ends {count|it|them} at once, with all locks and ephemerals.':
-    '{client} 有 {count} 个已连接的会话。封禁会立即结束这些会话，其锁和临时节点也随之消失。',
+  '{client} has {count} connected {count|session|sessions}. A block ends {count|it|them}, with all locks and ephemerals.':
+    '{client} 有 {count} 个已连接的会话。封禁会结束这些会话，其锁和临时节点也随之消失。',
   'Remove rule': '移除规则',
   'No rules.': '没有规则。',
   'No rule applies to a superuser.': '规则不适用于超级用户。',
@@ -94,8 +96,19 @@ export const clientsTexts = {
     '规则可在所有成员上封禁某个用户或地址，或对其限速、限定范围。',
   'The rule no longer applies to {client}.': '该规则将不再适用于 {client}。',
   'To change the rules, sign in as a superuser.': '要修改规则，请以超级用户身份登录。',
-  'Client, as in ip:10.0.3.7 or x509:CN=orders': '客户端，例如 ip:10.0.3.7 或 x509:CN=orders',
-  'Minutes; empty until it is removed': '分钟数；留空表示直到被移除',
+  'Client, as in 10.0.3.7 or x509:CN=orders': '客户端，例如 10.0.3.7 或 x509:CN=orders',
+  'Duration, as in 10 min; empty until it is removed': '时长，例如 10 分钟；留空表示直到被移除',
+  '“{text}” is no address or user. Copy one from Costs, as in 10.0.3.7 or digest:app.':
+    '“{text}”不是地址或用户。请从“开销”中复制，例如 10.0.3.7 或 digest:app。',
+  '“{text}” is no duration above 0. Type one like 30 s, 10 min or 2 h.':
+    '“{text}”不是大于 0 的时长。请输入例如 30 秒、10 分钟或 2 小时。',
+  '“{text}” is no rate of 1 or more. Type one like 500. To stop a client, block it.':
+    '“{text}”不是不小于 1 的速率。请输入例如 500。要停止客户端，请封禁它。',
+  '“{text}” is no size of 1 B or more. Type one like 500 kB. To stop a client, block it.':
+    '“{text}”不是不小于 1 B 的大小。请输入例如 500 kB。要停止客户端，请封禁它。',
+  'A limit needs a positive number of requests, of bytes, or of both.':
+    '限速需要填写每秒请求数或字节数（正数），也可以都填。',
+  'Add it anyway': '仍然添加',
   'Requests per second on each member': '每个成员上的每秒请求数',
   'Bytes per second on each member': '每个成员上的每秒字节数',
   'Subtrees that it may write, with commas': '可写的子树，以逗号分隔',
@@ -106,6 +119,8 @@ export const clientsTexts = {
   Live: '实时',
   'Live (paused)': '实时（已暂停）',
   'Session id or address': '会话 ID 或地址',
+  'Type a whole session id or address, as in 0x100a3f20004 or 10.0.3.7.':
+    '请输入完整的会话 ID 或地址，例如 0x100a3f20004 或 10.0.3.7。',
   'Last minute': '最近一分钟',
   From: '从',
   To: '到',
@@ -121,7 +136,11 @@ export const clientsTexts = {
   'A change is listed as long as this member keeps its log file.':
     '只要本成员还保留相应的日志文件，变更就会显示在这里。',
   'Old and new data': '新旧数据',
-  'Only the ACL changed.': '仅 ACL 发生了变化。',
+  'Old and new ACL': '新旧 ACL',
+  'The earlier ACL is not known.': '无法得知之前的 ACL。',
+  'At most a password differs. Its hash is not shown.': '至多只有密码不同，其哈希值不予显示。',
+  'Nothing differs.': '没有差异。',
+  'Only white space differs.': '仅空白字符不同。',
   'You have no permission to read the data of that time.': '你无权读取当时的数据。',
   'The earlier data was not found in the log.': '日志中未找到之前的数据。',
 };

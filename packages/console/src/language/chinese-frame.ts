@@ -49,6 +49,8 @@ export const frameTexts = {
   'Session {id}': '会话 {id}',
   'Transaction {zxid}': '事务 {zxid}',
   'Clients at {address}': '来自 {address} 的客户端',
+  'Clients with {address} in their address': '地址中包含 {address} 的客户端',
+  'Clients with {user} in their user': '用户名中包含 {user} 的客户端',
   'Clients of the user {user}': '用户 {user} 的客户端',
 
   'Settings and shortcuts': '设置与快捷键',
@@ -108,4 +110,9 @@ export const frameTexts = {
   Enlarge: '放大',
   Value: '值',
   Zxid: 'Zxid',
+  'No ACL names your certificate `{user}`.': '没有任何 ACL 列出你的证书 `{user}`。',
+  'Your browser shows the certificate `{certificate}`. Its rights apply until you close the browser.':
+    '你的浏览器出示了证书 `{certificate}`。在关闭浏览器之前，其权限一直有效。',
+  'This server has no superuser. Set `DigestAuthenticationProvider.superDigest` to get one.':
+    '此服务器没有超级用户。可通过 `DigestAuthenticationProvider.superDigest` 设置。',
 };

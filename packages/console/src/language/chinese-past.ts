@@ -22,7 +22,12 @@ export const pastTexts = {
   'This change is already undone.': '此变更已被撤销。',
   'This change has already taken back {zxid}. Undoing it writes that value again.':
     '此变更已经撤销了 {zxid}。撤销它将再次写入当时的值。',
-  'Later changes are in the way. Undo them first.': '之后的变更与此冲突，请先撤销它们。',
+  'These znodes are in the way. If a later change is the cause, undo that first.':
+    '这些节点与此冲突。如果是之后的变更所致，请先撤销该变更。',
+  '{path} was deleted later. Undo that first.': '{path} 在此之后被删除。请先撤销该删除。',
+  '{part} was deleted with {path}, and can only return with it.':
+    '{part} 是随 {path} 一起删除的，只能随它一起恢复。',
+  'Changes of {path}': '{path} 的变更',
   'This brings back {count} {count|znode|znodes}.': '将恢复 {count} 个节点。',
   'This restores the earlier data or ACL of {count} {count|znode|znodes}.':
     '将还原 {count} 个节点先前的数据或 ACL。',

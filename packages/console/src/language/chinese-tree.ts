@@ -10,7 +10,6 @@ export const treeTexts = {
   'If it was deleted, the log shows when and by which client.':
     '如果它已被删除，可在日志中查看删除时间和客户端。',
   'You cannot read `{path}`.': '你无权读取 `{path}`。',
-  'Sign in as a user that its ACL names.': '请以其 ACL 中列出的用户登录。',
   'Views of the znode': '节点视图',
   'Version {version}': '版本 {version}',
   '{count} {count|child|children}': '{count} 个子节点',
@@ -147,4 +146,9 @@ export const treeTexts = {
   'has no parent': '缺少父节点',
   'ACL is masked': 'ACL 已脱敏',
   reserved: '保留节点',
+  '“{line}” is no entry yet: it needs a scheme, an id, and letters of cdrwa.':
+    '“{line}”还不是有效的条目：需要认证方式、ID 以及 cdrwa 中的字母。',
+  'A rule confines you to your subtrees.': '有规则将你限制在自己的子树内。',
+  'Sign in as a user that its ACL names, or open a path that you may read.':
+    '请以其 ACL 中列出的用户登录，或打开你有权读取的路径。',
 };

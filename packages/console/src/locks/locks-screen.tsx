@@ -24,11 +24,14 @@ const kinds: Record<Lock['kind'] | '', PlainText> = {
 /** The locks with their holders and queues. Those with waiters come first. */
 export function LocksScreen() {
   const { path, kind = '', waiting, long, page } = route.value.parameters;
-  const url = withQuery('/locks', { path: path && normalisePath(path), waiting, after: page });
+  const url = withQuery('/locks', {
+    path: path && normalisePath(path),
+    kind,
+    waiting,
+    heldMs: long && 60_000,
+    after: page,
+  });
   const query = useQuery<LockList>(url, limits.listRefreshMs);
-  const isLong = ({ sinceMs }: { sinceMs: number }) => (query.data?.nowMs ?? 0) - sinceMs > 60_000;
-  const matches = (lock: Lock) =>
-    (!kind || lock.kind === kind) && (!long || lock.holders.some(isLong));
   const filters = (
     <>
       <Switch
@@ -39,12 +42,12 @@ export function LocksScreen() {
       <Switch
         label={t('Held over 1 min')}
         isOn={Boolean(long)}
-        onChange={(isOn) => setParameters({ long: isOn })}
+        onChange={(isOn) => setParameters({ long: isOn, page: undefined })}
       />
       <select
         aria-label={t('Kind')}
         value={kind}
-        onChange={(event) => setParameters({ kind: event.currentTarget.value })}
+        onChange={(event) => setParameters({ kind: event.currentTarget.value, page: undefined })}
       >
         {Object.entries(kinds).map(([value, text]) => (
           <option key={value} value={value}>
@@ -55,9 +58,9 @@ export function LocksScreen() {
       <Filter label={t('Subtree')} parameter="path" />
     </>
   );
-  const content = ({ locks, total, nowMs, next }: LockList) => {
-    if (locks.some(matches)) return <LocksTable locks={locks.filter(matches)} nowMs={nowMs} />;
-    if (total > 0 || path) return <NoMatch hasMore={next !== null} />;
+  const content = ({ locks, total, nowMs }: LockList) => {
+    if (locks.length > 0) return <LocksTable locks={locks} nowMs={nowMs} />;
+    if (total > 0 || path || kind || long) return <NoMatch />;
     return (
       <Empty icon="locks" title={t('No locks.')}>
         {t('A lock appears here when a client takes one with Curator, kazoo or Meerkat.')}

@@ -53,7 +53,7 @@ export function Comparison({ members }: { members: readonly ClusterMember[] }) {
     bars('Load: main thread busy', 'busyRatio'),
   ];
   return (
-    <Section title={t('Disk, network and load')}>
+    <Section title={t('Disk, network and load')} note={t('Medians of the last ten seconds')}>
       <div class="card even">
         <Table
           label={t('Disk, network and load')}

@@ -1,5 +1,6 @@
-import type { AclEntry, Znode, ZnodeAcl } from '@meerkat/api';
+import type { Znode, ZnodeAcl } from '@meerkat/api';
 import { useState } from 'preact/hooks';
+import { aclLine, parseAclLine } from '../base/acl-lines.ts';
 import { useWriteButton } from '../data/access.ts';
 import { encodePath, type RequestError, send } from '../data/request.ts';
 import { t } from '../language/translate.ts';
@@ -24,12 +25,13 @@ export function EditAcl({ znode, shown }: { znode: Znode; shown: ZnodeAcl }) {
 }
 
 function AclDialog({ path, acl, stat, onClose }: ZnodeAcl & { path: string; onClose: () => void }) {
-  const [text, setText] = useState(acl.map(lineOf).join('\n'));
+  const [text, setText] = useState(acl.map(aclLine).join('\n'));
   // The warning is confirmed only for the text that has caused it.
   const [warned, setWarned] = useState<string>();
   const lockOut = warned === text;
   const lines = text.split('\n').filter((line) => line.trim() !== '');
-  const entries = lines.flatMap(entryOf);
+  const entries = lines.flatMap((line) => parseAclLine(line) ?? []);
+  const invalid = lines.find((line) => parseAclLine(line) === undefined);
   const put = (body: object) =>
     send('PUT', `/acls${encodePath(path)}`, body, { 'if-match': `${stat.aversion}` });
   const refused = (error: RequestError) => {
@@ -42,7 +44,7 @@ function AclDialog({ path, acl, stat, onClose }: ZnodeAcl & { path: string; onCl
       title={t('ACL of {path}', { path })}
       submitText={lockOut ? t('Lock me out') : t('Save')}
       isDangerous={lockOut}
-      canSubmit={entries.length > 0 && entries.length === lines.length}
+      canSubmit={entries.length > 0 && invalid === undefined}
       onSubmit={() => put({ acl: entries, lockOut }).then(onClose, refused)}
       onClose={onClose}
     >
@@ -63,20 +65,17 @@ function AclDialog({ path, acl, stat, onClose }: ZnodeAcl & { path: string; onCl
           {t('A digest entry has the hash of user:password, never the password.')}
         </p>
       )}
+      {invalid !== undefined && (
+        <p class="muted">
+          {t('“{line}” is no entry yet: it needs a scheme, an id, and letters of cdrwa.', {
+            line: invalid,
+          })}
+        </p>
+      )}
       <AclSummary acl={entries} />
       {lockOut && (
         <Notice tone="critical">{t('You would lose the right to read or to set the ACL.')}</Notice>
       )}
     </WriteDialog>
   );
-}
-
-function lineOf({ scheme, id, permissions }: AclEntry): string {
-  return `${scheme}:${id}:${permissions}`;
-}
-
-function entryOf(line: string): AclEntry[] {
-  const [, scheme, id = '', permissions = ''] =
-    /^([^:]+):(.*):([cdrwa]{0,5})$/.exec(line.trim()) ?? [];
-  return scheme === undefined ? [] : [{ scheme, id, permissions }];
 }

@@ -1,13 +1,15 @@
 import type { PastPoint, Znode } from '@meerkat/api';
-import { parentOf, znodeName } from '@meerkat/protocol';
+import { isInSubtree, parentOf, znodeName } from '@meerkat/protocol';
 import { Fragment } from 'preact';
+import { useContext } from 'preact/hooks';
 import { navigate, route } from '../base/navigation.ts';
 import { normalisePath, pathsDownTo } from '../base/paths.ts';
 import { linkTo, withQuery } from '../base/route.ts';
 import { useShortcuts } from '../base/shortcuts.ts';
 import { useStore } from '../base/store.ts';
 import { Code } from '../content/code.tsx';
-import { openDialog } from '../data/access.ts';
+import { draft } from '../content/draft.ts';
+import { openDialog, Visit } from '../data/access.ts';
 import { znodeUrl } from '../data/request.ts';
 import { useChangeCount } from '../data/use-change-count.ts';
 import { useQuery } from '../data/use-query.ts';
@@ -16,7 +18,6 @@ import { Button } from '../widgets/buttons.tsx';
 import { CopyButton } from '../widgets/copy-button.tsx';
 import { Empty } from '../widgets/layout.tsx';
 import { Loaded } from '../widgets/loaded.tsx';
-import { draft } from './actions/draft.ts';
 import { OutlineView } from './outline/outline-view.tsx';
 import { PastPanel } from './past-panel.tsx';
 import { TimeSlider } from './time-slider.tsx';
@@ -116,17 +117,31 @@ function Missing({ path }: { path: string }) {
 }
 
 function Forbidden({ path }: { path: string }) {
+  const subtrees = useContext(Visit).visitor?.subtrees;
+  const title = t('You cannot read `{path}`.', { path });
+  if (subtrees && !subtrees.some((root) => isInSubtree(path, root))) {
+    const links = subtrees.map((root) => (
+      <a key={root} class="button" href={linkTo('tree', { path: root })}>
+        {root}
+      </a>
+    ));
+    return (
+      <Empty icon="locks" title={title} action={<div class="controls">{links}</div>}>
+        {t('A rule confines you to your subtrees.')}
+      </Empty>
+    );
+  }
+  const actions = (
+    <div class="controls">
+      <Button look="primary" onClick={() => openDialog.set('signIn')}>
+        {t('Sign in')}
+      </Button>
+      <Button onClick={() => openDialog.set('search')}>{t('Path or search')}</Button>
+    </div>
+  );
   return (
-    <Empty
-      icon="locks"
-      title={t('You cannot read `{path}`.', { path })}
-      action={
-        <Button look="primary" onClick={() => openDialog.set('signIn')}>
-          {t('Sign in')}
-        </Button>
-      }
-    >
-      {t('Sign in as a user that its ACL names.')}
+    <Empty icon="locks" title={title} action={actions}>
+      {t('Sign in as a user that its ACL names, or open a path that you may read.')}
     </Empty>
   );
 }

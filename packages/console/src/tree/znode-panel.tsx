@@ -7,6 +7,7 @@ import { ChangeList } from '../changes/change-list.tsx';
 import { useWatches, Watches } from '../clients/watches.tsx';
 import { decode } from '../content/bytes.ts';
 import { DataView } from '../content/data-view.tsx';
+import { draft } from '../content/draft.ts';
 import { znodeUrl } from '../data/request.ts';
 import { useQuery } from '../data/use-query.ts';
 import { formatAge, formatBytes, formatNumber, formatUtc } from '../language/format.ts';
@@ -21,7 +22,6 @@ import { AclSummary, AclTable } from './acl.tsx';
 import { EditAcl } from './acl-dialog.tsx';
 import { Actions } from './actions/actions.tsx';
 import { download } from './actions/download.ts';
-import { draft } from './actions/draft.ts';
 import { Editor } from './actions/editor.tsx';
 import { QuotaView, StatTable } from './stat.tsx';
 

@@ -38,13 +38,14 @@ export function Failure({
   const { status, body } = error;
   const gist = body.code === undefined ? undefined : (titlesByCode[body.code] ?? titles[status]);
   const title = body.written ? 'Only a part is written.' : gist;
-  const hint = <Prose text={body.hint ?? ''} />;
+  // Advice on URLs is for programs. The user of a form cannot follow it.
+  const hint = <Prose text={body.hint?.replace(/^(\/api\/v1\/|In a URL,).*/, '') ?? ''} />;
   const signIn = <Button onClick={() => openDialog.set('signIn')}>{t('Sign in')}</Button>;
   return (
     <Notice
       tone={error.isTemporary || title === 'Cancelled.' ? 'warning' : 'critical'}
       isAlert
-      action={status === 401 ? signIn : action}
+      action={status === 401 || body.hint?.startsWith('Sign in') ? signIn : action}
     >
       {title && <strong>{t(title)} </strong>}
       <span lang={body.code && 'en'}>

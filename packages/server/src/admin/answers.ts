@@ -5,6 +5,7 @@ import type { ServerQueries } from './channel/server-queries.ts';
 import { ClusterAnswers } from './cluster/answers.ts';
 import { CommandAnswers } from './commands/answers.ts';
 import { CostAnswers } from './costs/answers.ts';
+import { CostMeter } from './costs/cost-meter.ts';
 import { IdentityAnswers } from './identity/answers.ts';
 import { InquiryAnswers } from './inquiries/answers.ts';
 import { LockAnswers } from './locks/answers.ts';
@@ -38,18 +39,19 @@ export interface RouteAnswers
 
 /** Creates the answers to the queries of all routes. Called once, before the recovery. */
 export function createAnswers(context: AdminContext): RouteAnswers {
+  const meter = new CostMeter(context.replica, context.clock);
   return {
     ...boundMethods(new BackupAnswers(context)),
     ...boundMethods(new CommandAnswers(context)),
     ...boundMethods(new ClusterAnswers(context)),
     ...boundMethods(new ChangeAnswers(context)),
     ...boundMethods(new ConnectionAnswers(context)),
-    ...boundMethods(new CostAnswers(context)),
+    ...boundMethods(new CostAnswers(context, meter)),
     ...boundMethods(new IdentityAnswers(context)),
     ...boundMethods(new InquiryAnswers(context)),
     ...boundMethods(new LockAnswers(context)),
     ...boundMethods(new RuleAnswers(context)),
-    ...boundMethods(new SessionAnswers(context)),
+    ...boundMethods(new SessionAnswers(context, meter)),
     ...boundMethods(new WalkAnswers(context)),
     ...boundMethods(new ZnodeAnswers(context)),
   };

@@ -40,7 +40,7 @@ export async function createRoutes(services: Services): Promise<Api> {
   const past = new PastThread(admin);
   const open = new OpenSessions(admin.main, services.sessions, others);
   const authors = new ChangeAuthors(admin.settings.dataLogDir, services.sessions, others);
-  const ended = new EndedSessions(services.sessions, others);
+  const ended = new EndedSessions(admin, services.sessions, others);
   const root = createApp(admin.log);
   consoleRoutes(root);
   const costs = new EnsembleCosts(admin.main, others, open);

@@ -50,6 +50,7 @@ peerTest(
       await keyboard.type('//orders/fl');
       await page.getByRole('option', { name: '/orders/flags' }).waitFor();
       await checkPage(page);
+      await keyboard.press('ArrowDown');
       await keyboard.press('Enter');
       await see(page, 'gift-cards');
       await button(page, 'Allow changes').press('Enter');

@@ -3,6 +3,7 @@ import { isInSubtree } from '@meerkat/protocol';
 import { useState } from 'preact/hooks';
 import { setParameters } from '../../base/navigation.ts';
 import { useShortcuts } from '../../base/shortcuts.ts';
+import { beginDraft } from '../../content/draft.ts';
 import { useWriteButton } from '../../data/access.ts';
 import type { Job } from '../../data/job.ts';
 import { type Action, useAction } from '../../data/use-action.ts';
@@ -15,7 +16,6 @@ import { CopyDialog } from './copy-dialog.tsx';
 import { CreateDialog } from './create-dialog.tsx';
 import { DeleteDialog } from './delete-dialog.tsx';
 import { download } from './download.ts';
-import { beginDraft } from './draft.ts';
 import { ImportDialog } from './import-dialog.tsx';
 import { type ExportCounts, exportSubtree, skippedText } from './transfer.ts';
 

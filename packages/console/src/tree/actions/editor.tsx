@@ -2,7 +2,9 @@ import type { Znode } from '@meerkat/api';
 import { useLayoutEffect, useMemo, useRef, useState } from 'preact/hooks';
 import { useServerNow } from '../../base/clock.ts';
 import { Code } from '../../content/code.tsx';
-import { comparable, Difference } from '../../content/difference.tsx';
+import { indented } from '../../content/compare.ts';
+import { Difference } from '../../content/difference.tsx';
+import { type Draft, discardDraft, draft } from '../../content/draft.ts';
 import { fromEditable, toEditable } from '../../content/editable.ts';
 import { indentJson, jsonError, looksLikeJson } from '../../content/json.ts';
 import { useWriteButton } from '../../data/access.ts';
@@ -14,7 +16,6 @@ import { Button, Switch } from '../../widgets/buttons.tsx';
 import { Failure } from '../../widgets/failure.tsx';
 import { Notice, Status } from '../../widgets/status.tsx';
 import { Prose } from '../../widgets/values.tsx';
-import { type Draft, discardDraft, draft } from './draft.ts';
 
 /** Edits the data of a znode. A save never replaces a version that the user has not seen. */
 export function Editor({ edited }: { edited: Draft }) {
@@ -50,7 +51,9 @@ export function Editor({ edited }: { edited: Draft }) {
         onInput={(event) => setText(event.currentTarget.value)}
         onKeyDown={onKeyDown}
       />
-      {showsChanges && <Difference label={t('Old and new data')} from={before.text} to={text} />}
+      {showsChanges && (
+        <Difference label={t('Old and new data')} from={before.text} to={text} isVerbatim />
+      )}
       <Failure error={action.error} />
       <div class="controls apart">
         <div class="controls">
@@ -112,8 +115,7 @@ function JsonCheck({ text, onFormat }: { text: string; onFormat: (text: string) 
 }
 
 function Conflict({ original, theirs, text }: Required<Draft>) {
-  const lines = (data: string) => comparable({ data, encoding: 'utf8' });
-  const from = lines(toEditable(original).text);
+  const from = toEditable(original).text;
   const nowMs = useServerNow();
   // A text that changed every second would be announced every second.
   const age = useMemo(() => formatAge(nowMs - theirs.stat.mtime), [theirs]);
@@ -141,15 +143,15 @@ function Conflict({ original, theirs, text }: Required<Draft>) {
       <div class="conflict">
         <div>
           <h2>{t('Original')}</h2>
-          <Code label={t('Original')} text={from} />
+          <Code label={t('Original')} text={indented(from)} />
         </div>
         <div>
           <h2>{t('Theirs')}</h2>
-          <Difference label={t('Theirs')} from={from} to={lines(toEditable(theirs).text)} />
+          <Difference label={t('Theirs')} from={from} to={toEditable(theirs).text} />
         </div>
         <div>
           <h2>{t('Yours')}</h2>
-          <Difference label={t('Yours')} from={from} to={lines(text)} />
+          <Difference label={t('Yours')} from={from} to={text} />
         </div>
       </div>
     </>

@@ -2,9 +2,10 @@
 // biome-ignore-all lint/a11y/useFocusableInteractive: the focus stays on the grid
 // biome-ignore-all lint/a11y/useKeyWithClickEvents: the grid handles the keys for its rows
 import { isInSubtree, parentOf, znodeName } from '@meerkat/protocol';
-import { useLayoutEffect, useRef, useState } from 'preact/hooks';
+import { useContext, useLayoutEffect, useRef, useState } from 'preact/hooks';
 import { navigate, route } from '../../base/navigation.ts';
 import { linkTo } from '../../base/route.ts';
+import { Visit } from '../../data/access.ts';
 import { formatNumber } from '../../language/format.ts';
 import { t } from '../../language/translate.ts';
 import { Filter } from '../../widgets/fields.tsx';
@@ -86,9 +87,14 @@ export function OutlineView({ selected, at }: { selected: string; at: string | u
 function useOutline(selected: string, at: string | undefined) {
   const { prefix = '', within = selected } = route.value.parameters;
   const zxid = useRef(at);
+  const known = useRef<readonly string[]>([]);
+  const subtrees = useContext(Visit).visitor?.subtrees ?? [];
+  known.current = [selected, ...subtrees];
   const [outline] = useState(
     () =>
-      new Outline((path, parameters) => readChildren(path, { ...parameters, at: zxid.current })),
+      new Outline((path, parameters) =>
+        readChildren(path, { ...parameters, at: zxid.current }, known.current),
+      ),
   );
   const [moved, setMoved] = useState<number>();
   const list = useVirtualList(outline.rowCount(), rowPx);

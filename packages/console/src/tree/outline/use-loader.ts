@@ -1,7 +1,10 @@
 import type { ChildrenPage } from '@meerkat/api';
+import { parentOf, znodeName } from '@meerkat/protocol';
 import { useEffect, useRef, useState } from 'preact/hooks';
 import { isVisible } from '../../base/clock.ts';
 import { limits } from '../../base/limits.ts';
+import { pathsDownTo } from '../../base/paths.ts';
+import type { Parameters } from '../../base/route.ts';
 import { useStore } from '../../base/store.ts';
 import { getJson, RequestError, revision, znodeUrl } from '../../data/request.ts';
 import type { ReadChildren } from './child-list.ts';
@@ -49,12 +52,35 @@ export function useLoader(outline: Outline, first: number, end: number) {
   return { load, error: state.error };
 }
 
-/** Reads children from the API. A missing or unreadable znode has none; its panel says why. */
-export const readChildren: ReadChildren = (path, parameters) =>
-  getJson<ChildrenPage>(znodeUrl(path, { children: true, ...parameters })).catch(
+/**
+ * Reads children from the API. A missing znode has none, and an unreadable one only those on the
+ * way to `knownPaths`; its panel says why.
+ */
+export function readChildren(
+  path: string,
+  parameters: Parameters,
+  knownPaths: readonly string[],
+): ReturnType<ReadChildren> {
+  return getJson<ChildrenPage>(znodeUrl(path, { children: true, ...parameters })).catch(
     (error: unknown) => {
       const { isTemporary, body } = RequestError.of(error);
       if (isTemporary || body.code === 'TOOLARGE') throw error;
-      return { children: [], total: 0, offset: 0, pzxid: '' };
+      return pageOfKnown(path, parameters, body.code === 'NOAUTH' ? knownPaths : []);
     },
   );
+}
+
+/** Nothing is known about these children, except that they may have children too. */
+function pageOfKnown(path: string, parameters: Parameters, knownPaths: readonly string[]) {
+  const below = knownPaths
+    .flatMap(pathsDownTo)
+    .filter((each) => each !== '/' && parentOf(each) === path);
+  const names = [...new Set(below.map(znodeName))]
+    .filter((name) => name.startsWith(String(parameters.prefix ?? '')))
+    .sort();
+  const offset = Number(parameters.offset ?? 0);
+  const children = names.slice(offset, offset + Number(parameters.limit));
+  const stats = children.map(() => ({ hasHadChildren: true }));
+  // The names stand for the version of the list.
+  return { children, stats, total: names.length, offset, pzxid: names.join('/') };
+}

@@ -80,6 +80,15 @@ export class VisitorAccess implements TreeObserver {
     );
   }
 
+  /** Returns the roots of the subtrees to which rules confine the visitor; null if none does. */
+  subtreesOf(visitor: Visitor): string[] | null {
+    const rules = this.#rulesOf(visitor);
+    if (rules?.isConfined !== true || this.refusalOf(visitor) !== null) return null;
+    // `readable` has a JSON list for each rule. A root counts only if all rules allow it.
+    const roots = (JSON.parse(`[${rules.readable}]`) as string[][]).flat();
+    return [...new Set(roots)].filter((root) => !this.isHidden(visitor, root));
+  }
+
   /** Whether a rule keeps any path from the visitor. */
   hasHiddenPaths(visitor: Visitor): boolean {
     return this.#rulesOf(visitor)?.hidesPaths === true;

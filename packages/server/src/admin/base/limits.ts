@@ -191,8 +191,12 @@ export const adminLimits = {
   consBytesMax: 24_000_000,
   /** Number of transactions in one question for their authors. */
   askedAuthorsMax: 5000,
+  /** An expiry mentions a start of its member up to this long before the silence began, ms. */
+  startBeforeSilenceMs: 600_000,
   /** Rates of costs are those of the current period and of the one before, ms. */
   costPeriodMs: 4500,
+  /** Requests and long replies of a second that count exactly for subtrees. Others are drawn. */
+  exactCostSamples: 1000,
   /** Number of addresses, of users and of subtrees whose costs are kept for a period. */
   costNamesMax: 2000,
   /** Length of the path of such a subtree. */

@@ -88,7 +88,7 @@ export class ChangeSearch {
         selection.select(transactions),
         selection.path,
       );
-      const needsAll = (query.address ?? query.user) !== undefined;
+      const needsAll = (query.address ?? query.user ?? query.identity) !== undefined;
       const listed = entries
         .filter((entry) => needsAll || hasType(entry, query))
         .map(({ transaction }) => transaction);
@@ -157,7 +157,8 @@ function hasType({ change }: Entry, { only }: ChangesQuery): boolean {
   return only?.split(',').includes(change.type) ?? true;
 }
 
-function hasAuthor(author: Author | undefined, { address, user }: ChangesQuery): boolean {
+function hasAuthor(author: Author | undefined, { address, user, identity }: ChangesQuery): boolean {
+  if (identity !== undefined && author?.users.includes(identity) !== true) return false;
   if (address !== undefined && author?.address !== address) return false;
   return user === undefined || (author?.users.some((each) => each.includes(user)) ?? false);
 }

@@ -42,4 +42,6 @@ export interface SessionEnd extends Omit<EndedSession, 'explanation' | 'deleted'
   readonly ephemerals: number;
   /** The first of them, without regard to ACLs. */
   readonly paths: readonly string[];
+  /** From the leader: the learner that had the session last, if that is certain. */
+  readonly ownerId?: string;
 }

@@ -1,3 +1,4 @@
+import { adminLimits } from '../base/limits.ts';
 import type { Survey, SurveyedMember } from './survey.ts';
 
 /**
@@ -15,7 +16,9 @@ export function withRates(survey: Survey, previous: Survey | null): Survey {
       (figures.get(name) ?? Number.NaN) - (before.figures.get(name) ?? Number.NaN);
     const [packets, syncs] = [growth('packets_received'), growth('cnt_fsynctime')];
     const syncMs = growth('sum_fsynctime');
-    if (packets >= 0) figures.set('meerkat_requests_per_second', packets / seconds);
+    // The previous survey is that of the last visitor, however long ago that was.
+    const isRecent = seconds <= adminLimits.recentSeconds;
+    if (packets >= 0 && isRecent) figures.set('meerkat_requests_per_second', packets / seconds);
     if (syncs >= syncsMin && syncMs >= 0) figures.set('meerkat_fsync_ms', syncMs / syncs);
     return { ...member, figures };
   });

@@ -3,7 +3,7 @@ import type { AdminContext } from '../access/admin-context.ts';
 import type { Sliced } from '../base/query-types.ts';
 import type { Visitor } from '../base/visitor.ts';
 import type { MemberRates } from '../inquiries/questions.ts';
-import { CostMeter } from './cost-meter.ts';
+import type { CostMeter } from './cost-meter.ts';
 import { largestSubtrees } from './largest-subtrees.ts';
 
 /** Answers the queries about the costs of this member's clients. */
@@ -11,9 +11,9 @@ export class CostAnswers {
   readonly #context: AdminContext;
   readonly #meter: CostMeter;
 
-  constructor(context: AdminContext) {
+  constructor(context: AdminContext, meter: CostMeter) {
     this.#context = context;
-    this.#meter = new CostMeter(context.replica, context.clock);
+    this.#meter = meter;
     context.monitor.addFigures(() => [['meerkat_highest_client_load', this.#meter.highestLoad]]);
   }
 

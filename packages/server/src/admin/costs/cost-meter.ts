@@ -9,7 +9,8 @@ import {
   type TimerListener,
 } from '@meerkat/engine';
 import { adminLimits } from '../base/limits.ts';
-import type { MemberRates } from '../inquiries/questions.ts';
+import type { ConnectionRates, MemberRates } from '../inquiries/questions.ts';
+import { noTotals, ratesBetween } from '../sessions/request-rates.ts';
 import { type Totals, totalsOf, unitMs, usersOf } from '../sessions/session-facts.ts';
 import { CostTable, type Group, groups } from './cost-table.ts';
 import { subtreesOf } from './subtrees.ts';
@@ -18,8 +19,8 @@ import { subtreesOf } from './subtrees.ts';
  * Measures what the clients of this member cost, by address, user and subtree.
  *
  * A connection only counts. Its counters are collected once a second, and when it closes. Subtrees
- * are sampled: the first requests of a second count exactly, and later ones stand for more and more
- * of the work before them. So the cost of measuring hardly grows with the load.
+ * are sampled: the first requests of a second count exactly, and later ones are drawn with a chance
+ * that grows with their work. So the cost of measuring hardly grows with the load.
  */
 export class CostMeter implements CostObserver, TimerListener {
   readonly #replica: Replica;
@@ -27,10 +28,8 @@ export class CostMeter implements CostObserver, TimerListener {
   readonly #marks = new WeakMap<ClientConnection, Mark>();
   /** The sums of the current period and of the one before. */
   #periods: readonly Period[];
-  /** The work of the requests since the last sample that were too small to count by themselves. */
-  #requests = 0;
-  #units = 0;
-  #bytes = 0;
+  /** The work until the next sample, in cost units. */
+  #unitsLeft = 0;
   /** Number of samples in this second. */
   #samples = 0;
 
@@ -45,14 +44,13 @@ export class CostMeter implements CostObserver, TimerListener {
 
   /** See `CostObserver`. */
   onCost(request: ClientRequest, requests: number, units: number, bytes: number): void {
-    const stepUnits = this.#samples >> 1;
-    if (units > stepUnits) return this.#sample(request, requests, units, bytes);
-    this.#requests += requests;
-    this.#units += units;
-    this.#bytes += bytes;
-    if (this.#units <= stepUnits) return;
-    this.#sample(request, this.#requests, this.#units, this.#bytes);
-    this.#requests = this.#units = this.#bytes = 0;
+    this.#unitsLeft -= units;
+    if (this.#unitsLeft > 0) return;
+    // With exponential gaps, the chance of a request depends neither on its neighbours nor on a
+    // rhythm of the load. A sample stands for the requests of its own kind that were not drawn.
+    const weight = 1 / -Math.expm1(-units / this.#gapUnits);
+    this.#sample(request, weight * requests, weight * units, weight * bytes);
+    this.#unitsLeft = -this.#gapUnits * Math.log(1 - Math.random());
   }
 
   /** See `CostObserver`. */
@@ -62,7 +60,7 @@ export class CostMeter implements CostObserver, TimerListener {
 
   onTimer(): void {
     this.#clock.startTimer(adminLimits.sampleIntervalMs, this, 0);
-    this.#samples = 0;
+    this.#samples = this.#unitsLeft = 0;
     for (const connection of this.#replica.intake.connections.all()) {
       // All writes wait for the pending ones, however few bytes per second the disks and links
       // take.
@@ -83,13 +81,29 @@ export class CostMeter implements CostObserver, TimerListener {
     return { address, user, subtree } as MemberRates;
   }
 
+  /** Returns the rates of one connection in the last periods. */
+  ratesOfConnection(connection: ClientConnection): ConnectionRates {
+    const { startMs } = this.#periods.at(-1) as Period;
+    const spanMs = this.#clock.monotonicMs() - Math.max(startMs, connection.openedMs);
+    const before = totalsAt(startMs, this.#marks.get(connection));
+    return ratesBetween(before, totalsOf(connection), spanMs);
+  }
+
   /** The load of the address that costs most. */
   get highestLoad(): number {
     return this.#ratesOf('address').ranked()[0]?.load ?? 0;
   }
 
+  /** The average work between two samples. */
+  get #gapUnits(): number {
+    return Math.max(0, this.#samples - adminLimits.exactCostSamples);
+  }
+
   #ratesOf(group: Group): CostTable {
-    const spanMs = this.#periods.reduce((sum, { startMs, endMs }) => sum + endMs - startMs, 0);
+    // Subtrees are counted at once, and connections only at the end of a second.
+    const endMs =
+      group === 'subtree' ? this.#clock.monotonicMs() : (this.#periods[0] as Period).endMs;
+    const spanMs = endMs - (this.#periods.at(-1) as Period).startMs;
     const rates = new CostTable();
     for (const period of this.#periods) {
       for (const [name, sums] of period[group].entries()) {
@@ -103,9 +117,10 @@ export class CostMeter implements CostObserver, TimerListener {
   #collect(connection: ClientConnection, leastWaitMs = 0): void {
     const { address, authIds, stats, transferredBytes, waitedMs, hasCreatedSession } = connection;
     const mark = this.#marks.get(connection);
-    if (mark?.bytes === transferredBytes && mark.waitedMs === waitedMs && leastWaitMs === 0) return;
+    const before = mark?.totals ?? noTotals;
+    const isIdle = before.bytes === transferredBytes && before.waitedMs === waitedMs;
+    if (mark !== undefined && isIdle && leastWaitMs === 0) return;
     const totals = totalsOf(connection);
-    const before = mark ?? { received: 0, timeMs: 0, bytes: 0, waitedMs: 0 };
     const isNew = hasCreatedSession && mark?.hasCreatedSession !== true;
     const sums: CostRates = {
       // `crst` resets the number of requests.
@@ -116,8 +131,12 @@ export class CostMeter implements CostObserver, TimerListener {
       newSessionsPerSecond: isNew ? 1 : 0,
     };
     const users = mark?.authIds === authIds ? mark.users : usersOf(this.#replica, authIds);
-    this.#marks.set(connection, { ...totals, hasCreatedSession, authIds, users });
     const [current] = this.#periods as [Period];
+    const starts =
+      mark?.starts[0]?.startMs === current.startMs
+        ? mark.starts
+        : [{ startMs: current.startMs, totals: before }, ...(mark?.starts.slice(0, 1) ?? [])];
+    this.#marks.set(connection, { totals, starts, hasCreatedSession, authIds, users });
     current.address.add(address, sums);
     for (const user of users) current.user.add(user, sums);
   }
@@ -134,8 +153,17 @@ export class CostMeter implements CostObserver, TimerListener {
 }
 
 /** The state of a connection when it was last collected. */
-interface Mark extends Totals, Pick<ClientConnection, 'hasCreatedSession' | 'authIds'> {
+interface Mark extends Pick<ClientConnection, 'hasCreatedSession' | 'authIds'> {
+  readonly totals: Totals;
+  /** The totals at the start of the last two periods in which it was active, newest first. */
+  readonly starts: readonly { readonly startMs: number; readonly totals: Totals }[];
   readonly users: readonly string[];
+}
+
+/** Returns the totals of a connection at the start of one of the last two periods. */
+function totalsAt(startMs: number, mark: Mark | undefined): Totals {
+  const start = mark?.starts.findLast((each) => each.startMs >= startMs);
+  return (start ?? mark)?.totals ?? noTotals;
 }
 
 /** Its tables have sums in the fields of the rates. */

@@ -33,11 +33,14 @@ export class IdentityAnswers {
     const proved = yield* isProved(context, visitor);
     const refusal = writeRefusal(context, visitor, proved);
     const { admin, replica } = context.config;
+    // The path is no secret: as in ZooKeeper, /commands/configuration shows it to every visitor.
     const hasLink = admin.localSuperuser && isLoopback(visitor.address);
+    const subtrees = context.access.subtreesOf(visitor);
     return {
       identity: identityOf(context, visitor),
       address: visitor.address,
       superuser: proved && isSuperuser(visitor),
+      hasSuperuser: admin.localSuperuser || hasSuperuser(context),
       proved,
       writes: context.config.admin.options.writes,
       mayRead: context.access.refusalOf(visitor) === null,
@@ -46,6 +49,8 @@ export class IdentityAnswers {
         (scheme) => scheme === 'digest' || !builtInSchemes.includes(scheme),
       ),
       notice: refusal === null ? null : `${refusal.message} ${refusal.hint}`,
+      ...(yield* certificateFacts(context, visitor)),
+      ...(subtrees !== null && { subtrees }),
       ...(hasLink && { signInLink: signInLink(replica.dataDir) }),
     };
   }
@@ -76,15 +81,39 @@ export interface Credential {
 
 /** The scheme digest accepts every password. Only an ACL can tell that it was the right one. */
 function* isProved(context: AdminContext, visitor: Visitor): Sliced<boolean> {
-  const { access, replica } = context;
-  if (access.refusalOf(visitor) !== null) return false;
+  if (context.access.refusalOf(visitor) !== null) return false;
   if (isSuperuser(visitor)) return true;
-  if (identityOf(context, visitor) === null) return false;
+  return identityOf(context, visitor) !== null && (yield* isNamed(context, visitor.ids));
+}
+
+function* isNamed({ access, replica }: AdminContext, ids: readonly Id[]): Sliced<boolean> {
   for (const acl of replica.state.tree.acls.all()) {
-    if (acl.some((entry) => entry.id.scheme !== 'ip' && access.names(entry, visitor))) return true;
+    if (acl.some((entry) => entry.id.scheme !== 'ip' && access.names(entry, { ids }))) return true;
     yield;
   }
   return false;
+}
+
+function hasSuperuser({ replica }: AdminContext): boolean {
+  return [...replica.state.schemes].some(
+    ([name, { superusers = [] }]) => name !== 'sasl' && superusers.length > 0,
+  );
+}
+
+/** A certificate proves a visitor by itself, so a password beside it needs a check of its own. */
+function* certificateFacts(
+  context: AdminContext,
+  { ids }: Visitor,
+): Sliced<Pick<SignInState, 'certificate' | 'isCredentialUnproved'>> {
+  const certificate = ids.find(({ scheme }) => scheme === 'x509')?.id;
+  if (certificate === undefined) return {};
+  const { schemes } = context.replica.state;
+  const credential = ids.filter(({ scheme }) => !['ip', 'super', 'x509'].includes(scheme));
+  const isConfirmed =
+    credential.length === 0 ||
+    credential.some(({ scheme, id }) => schemes.get(scheme)?.superusers?.includes(id)) ||
+    (yield* isNamed(context, credential));
+  return { certificate, ...(!isConfirmed && { isCredentialUnproved: true }) };
 }
 
 function writeRefusal(context: AdminContext, visitor: Visitor, proved: boolean): ApiError | null {

@@ -12,14 +12,16 @@ export interface MemberQuestions {
   costs(): Promise<MemberRates>;
   /** Its records of ended sessions. */
   ends(): Promise<SessionEnd[]>;
+  /** The time since its start. */
+  uptimeMs(): Promise<number>;
   /** For each transaction: its own note as leader, and the last client that it has seen. */
   authors(transactions: readonly Stamp[]): Promise<AuthorEvidence[]>;
   /** All series of its charts, with the time on its clock. */
   history(seconds: number): Promise<History & { readonly nowMs: number }>;
 }
 
-/** An open session, with the counters of its connection in place of the rates. */
-export interface SampledSession extends Omit<Session, keyof CostRates> {
+/** An open session, with the counters of its connection. Not every member measures the rates. */
+export interface SampledSession extends Omit<Session, keyof CostRates>, Partial<ConnectionRates> {
   /** Requests and pings. */
   readonly received: number | null;
   /** Absent on ZooKeeper. */
@@ -27,6 +29,9 @@ export interface SampledSession extends Omit<Session, keyof CostRates> {
   readonly bytes?: number;
   readonly waitedMs?: number;
 }
+
+/** The rates of one connection. */
+export type ConnectionRates = Omit<CostRates, 'newSessionsPerSecond'>;
 
 /** The rates of one member, by name. */
 export type MemberRates = Record<'address' | 'user' | 'subtree', [string, CostRates][]>;

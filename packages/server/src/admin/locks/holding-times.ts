@@ -45,7 +45,11 @@ export class HoldingTimes {
       if (unknown.length === 0) return;
       try {
         const queues = [...new Set(unknown.map(({ queue }) => queue))];
-        const zxids = await this.#main.ask('childListZxids', queues);
+        const zxids: number[] = [];
+        while (zxids.length < queues.length) {
+          const batch = queues.slice(zxids.length, zxids.length + adminLimits.checkedPathsMax);
+          zxids.push(...(await this.#main.ask('childListZxids', batch)));
+        }
         const changedZxids = new Map(queues.map((queue, index) => [queue, zxids[index]]));
         await this.#scan(
           unknown.map((each) => ({

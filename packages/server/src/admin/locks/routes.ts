@@ -33,7 +33,7 @@ export function lockRoutes(
   // One search at a time has all lock nodes in memory.
   const searches = new Sequence();
   const list = async (visitor: Visitor, query: LocksQuery): Promise<LockList> => {
-    const { items, ...counts } = await searches.run(() => searchLocks(main, visitor, query));
+    const { items, ...counts } = await searches.run(() => searchLocks(main, times, visitor, query));
     const [clients] = await Promise.all([
       items.length === 0 ? null : open.list().catch(unlessTooLarge),
       times.search(items.flatMap(({ holders }) => holders.slice(0, apiLimits.contendersMax))),
@@ -56,20 +56,41 @@ export function lockRoutes(
   api.get('/locks', { schema }, ({ visitor, query }) => slots.run(() => list(visitor, query)));
 }
 
-async function searchLocks(main: MainThread, visitor: Visitor, query: LocksQuery) {
+async function searchLocks(
+  main: MainThread,
+  times: HoldingTimes,
+  visitor: Visitor,
+  query: LocksQuery,
+) {
   const path = validPath(query.path ?? '/');
   const id = query.session && canonicalId(query.session);
   const isWanted = (lock: FoundLock): boolean =>
     isInSubtree(lock.path, path) &&
+    lock.kind === (query.kind ?? lock.kind) &&
     (id === undefined || [...lock.holders, ...lock.waiters].some(({ session }) => session === id));
   // The main thread leaves out the nodes whose `proofPathOf` does not exist.
-  const locks = findLocks(await readLockNodes(main, visitor, path), () => true).filter(isWanted);
+  const found = findLocks(await readLockNodes(main, visitor, path), () => true).filter(isWanted);
+  const { heldMs } = query;
+  const locks = heldMs === undefined ? found : await heldBefore(Date.now() - heldMs, found, times);
   const contended = locks.filter(({ waiters }) => waiters.length > 0);
   const page = pageOf(isSet(query.waiting) ? contended : locks, lockOrderKey, {
     limit: 200,
     ...query,
   });
   return { ...page, total: locks.length, withWaiters: contended.length };
+}
+
+/** Returns the locks that a client has held since before a time. */
+async function heldBefore(
+  timeMs: number,
+  locks: readonly FoundLock[],
+  times: HoldingTimes,
+): Promise<FoundLock[]> {
+  // No client holds a lock before it has joined the queue.
+  await times.search(locks.flatMap(({ holders }) => holders.filter((one) => one.ctimeMs < timeMs)));
+  return locks.filter(({ holders }) =>
+    holders.some((one) => (times.get(one) ?? one.ctimeMs) < timeMs),
+  );
 }
 
 async function readLockNodes(

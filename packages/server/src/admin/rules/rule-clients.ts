@@ -1,7 +1,7 @@
 /** Checks the client of a new rule, so that a misspelt one does not pass for enforced. */
 import type { Session } from '@meerkat/api';
-import { addressMatches } from '@meerkat/engine';
 import { ApiError } from '../base/api-error.ts';
+import { isClient } from '../sessions/session-facts.ts';
 
 /** @throws ApiError for a subject that no certificate can have */
 export function checkSpelling(client: string): void {
@@ -23,11 +23,7 @@ export function countConnections(
   client: string,
   sessions: readonly Pick<Session, 'state' | 'address' | 'users'>[],
 ): number {
-  const met = sessions.filter(({ address, users }) =>
-    client.startsWith('ip:')
-      ? address !== null && addressMatches(address, client.slice('ip:'.length))
-      : users.includes(client),
-  );
+  const met = sessions.filter((session) => isClient(client, session));
   const wanted = looseName(client);
   const others = new Set(met.length > 0 ? [] : sessions.flatMap(({ users }) => users));
   // Any client can choose its digest name, and could so keep a rule from being set.

@@ -8,8 +8,6 @@ export function* figureTotals(
   stalls: StallMonitor,
   nowMs: number,
 ): Generator<[string, Total]> {
-  const latency = replica.intake.counters.latency();
-  yield ['meerkat_requests_per_second', { sum: latency.count, count: nowMs / 1000 }];
   yield ['meerkat_busy_ratio', { sum: performance.eventLoopUtilization().active, count: nowMs }];
   yield ['meerkat_loop_delay_ms', stalls.delays];
   if (replica.log !== null) yield ['meerkat_fsync_ms', replica.log.syncTime];

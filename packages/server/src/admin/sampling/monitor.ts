@@ -8,7 +8,7 @@ import type { Sample } from '../base/sample.ts';
 import { SharedSample } from '../base/shared-sample.ts';
 import type { LastEvents } from './last-events.ts';
 import { currentFigures, figureTotals } from './member-figures.ts';
-import { RecentAverages } from './recent-averages.ts';
+import { RecentAverages, RecentRate } from './recent-averages.ts';
 import { sampledNumbers, sampledSummaries } from './sampled-metrics.ts';
 import { StallMonitor } from './stall-monitor.ts';
 
@@ -37,6 +37,7 @@ export class Monitor implements TimerListener {
   readonly #averages = new RecentAverages();
   /** Members are not compared by it, so a few requests are enough. */
   readonly #latency = new RecentAverages(adminLimits.latencySeconds, 1);
+  readonly #requests = new RecentRate();
   readonly #sources: (() => Sample['numbers'])[] = [];
   readonly #figureSources: (() => [string, number][])[] = [];
 
@@ -70,7 +71,9 @@ export class Monitor implements TimerListener {
     clock.startTimer(adminLimits.sampleIntervalMs, this, 0);
     const nowMs = clock.monotonicMs();
     this.#averages.add(figureTotals(replica, this.stalls, nowMs));
-    this.#latency.add([['meerkat_latency_ms', replica.intake.counters.latency()]]);
+    const latency = replica.intake.counters.latency();
+    this.#latency.add([['meerkat_latency_ms', latency]]);
+    this.#requests.add(latency.count, nowMs);
     const numbers = sampledNumbers(replica, words, this.stalls, nowMs);
     for (const source of this.#sources) Object.assign(numbers, source());
     this.#publish(numbers, sampledSummaries(replica, words.view, this.stalls));
@@ -85,6 +88,7 @@ export class Monitor implements TimerListener {
     }
     yield ['meerkat_wall_clock_ms', Math.floor(clock.wallMs())];
     yield* this.#latency.values();
+    if (this.#requests.value !== null) yield ['meerkat_requests_per_second', this.#requests.value];
     yield* this.#averages.values();
     yield* currentFigures(replica, clock.monotonicMs());
     for (const source of this.#figureSources) yield* source();

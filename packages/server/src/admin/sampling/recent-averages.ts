@@ -46,3 +46,22 @@ export class RecentAverages {
     }
   }
 }
+
+/** The growth of a counter per second, over the last seconds. A median would miss bursts. */
+export class RecentRate {
+  #marks: readonly { readonly count: number; readonly atMs: number }[] = [];
+
+  /** Adds the counter at the end of a second. */
+  add(count: number, atMs: number): void {
+    const wasReset = count < (this.#marks.at(-1)?.count ?? 0);
+    const kept = wasReset ? [] : this.#marks.slice(-adminLimits.recentSeconds);
+    this.#marks = [...kept, { count, atMs }];
+  }
+
+  /** Null before the first whole second. */
+  get value(): number | null {
+    const [first, last] = [this.#marks[0], this.#marks.at(-1)];
+    if (first === undefined || last === undefined || first.atMs === last.atMs) return null;
+    return Math.round(((last.count - first.count) * 1e6) / (last.atMs - first.atMs)) / 1000;
+  }
+}

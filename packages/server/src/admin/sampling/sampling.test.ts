@@ -2,7 +2,7 @@ import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import type { Clock } from '@meerkat/engine';
 import { LastEvents } from './last-events.ts';
-import { RecentAverages } from './recent-averages.ts';
+import { RecentAverages, RecentRate } from './recent-averages.ts';
 import { StallMonitor } from './stall-monitor.ts';
 
 /** A clock whose timers never fire by themselves, like those of a stalled process. */
@@ -62,4 +62,14 @@ test('a single value counts for the length of the window, and no longer', () => 
   averages.add([['latency', { count: 0, sum: 0 }]]);
   assert.deepEqual(after(60), [['latency', 35]]);
   assert.deepEqual(after(1), []);
+});
+
+test('a recent rate includes bursts, and begins again after a reset', () => {
+  const rate = new RecentRate();
+  for (let second = 0; second < 30; second++) {
+    rate.add(500 * Math.floor(second / 5), 1000 * second);
+    if (second >= 10) assert.equal(rate.value, 100);
+  }
+  rate.add(0, 30_000);
+  assert.equal(rate.value, null);
 });

@@ -1,12 +1,12 @@
 import type { Watch } from '@meerkat/api';
 import { apiLimits } from '@meerkat/api/locks';
-import { type NodeId, operationName, type Session } from '@meerkat/engine';
+import { type ClientConnection, type NodeId, operationName, type Session } from '@meerkat/engine';
 import { formatLong, isInSubtree } from '@meerkat/protocol';
 import type { AdminContext } from '../access/admin-context.ts';
 import { adminLimits } from '../base/limits.ts';
 import type { Sliced, SlicedParts } from '../base/query-types.ts';
 import type { Visitor } from '../base/visitor.ts';
-import type { SampledSession } from '../inquiries/questions.ts';
+import type { ConnectionRates, SampledSession } from '../inquiries/questions.ts';
 import { closeSession } from './close-session.ts';
 import { findSession, learnerIdOf, ownMemberId, silentMsOf, totalsOf } from './session-facts.ts';
 import { SessionRecorder } from './session-recorder.ts';
@@ -16,11 +16,13 @@ import { searchWatches, type WatchSearch } from './watch-search.ts';
 export class SessionAnswers {
   readonly #context: AdminContext;
   readonly #recorder: SessionRecorder;
+  readonly #meter: ConnectionMeter;
 
-  constructor(context: AdminContext) {
+  constructor(context: AdminContext, meter: ConnectionMeter) {
     const recorder = new SessionRecorder(context);
     this.#context = context;
     this.#recorder = recorder;
+    this.#meter = meter;
     context.monitor.addNumbers(() =>
       Object.fromEntries(
         Object.entries(recorder.endedCounts).map(([by, count]) => [
@@ -45,6 +47,11 @@ export class SessionAnswers {
     this.#recorder.flush();
   }
 
+  /** The time since the start of this member. Its evidence about sessions is not older. */
+  uptimeMs(): number {
+    return this.#context.clock.monotonicMs() - this.#recorder.startedMs;
+  }
+
   sessionSettings(): SessionSettings {
     const { replica, words } = this.#context;
     return {
@@ -59,7 +66,7 @@ export class SessionAnswers {
     const part: SampledSession[] = [];
     for (const session of this.#context.replica.state.sessions.all()) {
       if (session.committed || session.isLocal)
-        part.push(sample(this.#context, this.#recorder, session));
+        part.push(sample(this.#context, this.#recorder, this.#meter, session));
       if (part.length === adminLimits.sessionPartMax) yield part.splice(0);
     }
     yield part;
@@ -132,6 +139,11 @@ export class SessionAnswers {
   }
 }
 
+/** Measures the rates of this member's connections. */
+interface ConnectionMeter {
+  ratesOfConnection(connection: ClientConnection): ConnectionRates;
+}
+
 /** The settings that decide which conclusions are valid. All members should have the same. */
 export interface SessionSettings {
   /** `cons` on the plain port does not list the clients of the secure port. */
@@ -144,6 +156,7 @@ export interface SessionSettings {
 function sample(
   { replica, clock, network }: AdminContext,
   recorder: SessionRecorder,
+  meter: ConnectionMeter,
   session: Session,
 ): SampledSession {
   const nowMs = clock.monotonicMs();
@@ -172,6 +185,7 @@ function sample(
     connectedAtMs: Math.round(clock.wallMs() - (nowMs - connection.openedMs)),
     lastOperation: stats.lastType === null ? null : operationName(stats.lastType),
     ...totalsOf(connection),
+    ...meter.ratesOfConnection(connection),
     unreadBytes: network.unsentBytes(connection.id),
     latencyMs: stats.answered === 0 ? null : stats.totalLatencyMs / stats.answered,
     outstandingRequests: connection.pendingWrites + connection.deferredCount,

@@ -1,7 +1,13 @@
 import type { Session } from '@meerkat/api';
-import type { SampledSession } from '../inquiries/questions.ts';
+import { adminLimits } from '../base/limits.ts';
+import type { ConnectionRates, SampledSession } from '../inquiries/questions.ts';
+import { growth } from '../metrics/differences.ts';
+import type { Totals } from './session-facts.ts';
 
-/** Derives rates from the counters in consecutive lists of sessions. */
+/**
+ * Adds rates to the sessions of members that report only counters, like ZooKeeper. They come from
+ * consecutive lists, and are not known if the previous list is old.
+ */
 export class RequestRates {
   #marks = new Map<string, Mark>();
 
@@ -9,35 +15,48 @@ export class RequestRates {
   update(samples: readonly SampledSession[], nowMs: number): Session[] {
     const before = this.#marks;
     this.#marks = new Map();
-    return samples.map(({ received, timeMs, bytes, waitedMs, ...session }) => {
-      const { id, port, connectedAtMs } = session;
-      if (received === null || connectedAtMs === null)
-        return { ...session, requestsPerSecond: null };
-      const counters = [received, timeMs ?? 0, bytes ?? 0, waitedMs ?? 0];
-      const last = before.get(id);
-      // The counters start again with each connection, and the first one with `crst`.
-      const continues = last?.port === port && (last.counters[0] as number) <= received;
-      const elapsedMs = nowMs - (continues ? last.atMs : connectedAtMs);
-      const rates = counters.map((count, at) => {
-        const growth = count - ((continues && last.counters[at]) || 0);
-        return Math.round((growth * 100_000) / Math.max(elapsedMs, intervalMsMin)) / 100;
-      });
-      const mark =
-        continues && elapsedMs < intervalMsMin ? last : { port, counters, atMs: nowMs, rates };
+    return samples.map(({ received, timeMs = 0, bytes, waitedMs = 0, ...session }) => {
+      const { id, port, connectedAtMs, requestsPerSecond = null } = session;
+      if (requestsPerSecond !== null || received === null || connectedAtMs === null)
+        return { ...session, requestsPerSecond };
+      const totals = { received, timeMs, bytes: bytes ?? 0, waitedMs };
+      // The counters start again with each connection.
+      const known = before.get(id);
+      const last = known?.port === port ? known : undefined;
+      const elapsedMs = nowMs - (last?.atMs ?? connectedAtMs);
+      const isRecent = elapsedMs <= 1000 * adminLimits.recentSeconds;
+      const rates = isRecent ? ratesBetween(last?.totals ?? noTotals, totals, elapsedMs) : null;
+      const mark = last && elapsedMs < intervalMsMin ? last : { port, totals, atMs: nowMs, rates };
       this.#marks.set(id, mark);
-      const [requestsPerSecond = 0, timeMsPerSecond = 0, bytesPerSecond = 0, waitMsPerSecond = 0] =
-        mark.rates;
-      const costs = bytes !== undefined && { timeMsPerSecond, bytesPerSecond, waitMsPerSecond };
-      return { ...session, requestsPerSecond, ...costs };
+      const costs = bytes !== undefined && mark.rates;
+      return { ...session, ...costs, requestsPerSecond: mark.rates?.requestsPerSecond ?? null };
     });
   }
 }
 
+/** Returns the rates of a connection from its totals at the start and the end of a span. */
+export function ratesBetween(before: Totals, now: Totals, spanMs: number): ConnectionRates {
+  const rate = (name: keyof Totals): number => {
+    // `crst` resets the number of requests.
+    const count = growth(before[name], now[name]);
+    return Math.round((count * 100_000) / Math.max(spanMs, intervalMsMin)) / 100;
+  };
+  return {
+    requestsPerSecond: rate('received'),
+    timeMsPerSecond: rate('timeMs'),
+    bytesPerSecond: rate('bytes'),
+    waitMsPerSecond: rate('waitedMs'),
+  };
+}
+
+/** The totals of a new connection. */
+export const noTotals: Totals = { received: 0, timeMs: 0, bytes: 0, waitedMs: 0 };
+
 interface Mark {
   readonly port: number | null;
   readonly atMs: number;
-  readonly counters: readonly number[];
-  readonly rates: readonly number[];
+  readonly totals: Totals;
+  readonly rates: ConnectionRates | null;
 }
 
 /** Over a shorter time, one ping would look like a high rate. */

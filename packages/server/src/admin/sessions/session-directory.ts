@@ -58,6 +58,10 @@ export class SessionDirectory {
   /** Returns the ended sessions by id, oldest first. */
   async ended(): Promise<ReadonlyMap<string, SessionEnd>> {
     await this.#admin.main.ask('flushSessionEvents');
+    // Only the file has the clients from before the start of this member.
+    const unknown = [...this.#ended].filter(([, { address }]) => address === null);
+    const clients = await this.find(unknown.map(([id]) => id));
+    for (const [id, end] of unknown) Object.assign(end, clients.get(id));
     return this.#ended;
   }
 

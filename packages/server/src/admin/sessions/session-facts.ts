@@ -1,6 +1,6 @@
 import type { Client } from '@meerkat/api';
 import type { ClientConnection, ObservedClient, Replica, Session } from '@meerkat/engine';
-import { publicId } from '@meerkat/engine';
+import { addressMatches, publicId } from '@meerkat/engine';
 import { adminLimits } from '../base/limits.ts';
 
 /** Returns the session with an id in hexadecimal. */
@@ -25,6 +25,12 @@ export function usersOf(replica: Replica, authIds: ObservedClient['authIds']): s
         adminLimits.userNameLengthMax,
       ),
     );
+}
+
+/** Whether the client of a rule, such as `ip:10.0.3.0/24`, names this one. */
+export function isClient(name: string, { address, users }: Omit<Client, 'port'>): boolean {
+  if (!name.startsWith('ip:')) return users.includes(name);
+  return address !== null && addressMatches(address, name.slice('ip:'.length));
 }
 
 /** The client of a session that was never connected to this member. */

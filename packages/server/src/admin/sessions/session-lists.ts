@@ -85,12 +85,17 @@ export class SessionLists {
   }
 }
 
-function matchesClient(client: Client, { address, user }: SessionsQuery): boolean {
+function matchesClient(client: Client, query: SessionsQuery): boolean {
+  const { address, user, endpoint, identity } = query;
+  if (endpoint !== undefined && ![client.address, endpointText(client)].includes(endpoint))
+    return false;
+  if (identity !== undefined && !client.users.includes(identity)) return false;
   if (address !== undefined && endpointText(client)?.includes(address) !== true) return false;
   return user === undefined || client.users.some((each) => each.includes(user));
 }
 
-function explained({ ephemerals, paths, ...end }: SessionEnd): EndedSession {
+function explained(record: SessionEnd): EndedSession {
+  const { ephemerals, paths, ownerId: _, ...end } = record;
   // A name without a sequence number may be a lease of kazoo, or any other UUID.
   const lockNodes = paths.filter((path) => parseLockName(splitPath(path)[1])?.sequence).length;
   const session = { ...end, deleted: { ephemerals, paths: [...paths], lockNodes } };

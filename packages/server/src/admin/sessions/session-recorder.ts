@@ -12,9 +12,11 @@ import { formatLong } from '@meerkat/protocol';
 import type { AdminContext } from '../access/admin-context.ts';
 import { adminLimits } from '../base/limits.ts';
 import type { SessionClient, SessionEnd } from '../channel/notices.ts';
+import { servingLearners } from '../sampling/member-figures.ts';
 import {
   clientOf,
   decidesExpiry,
+  isClient,
   learnerIdOf,
   ownMemberId,
   silentMsOf,
@@ -29,6 +31,8 @@ import {
 export class SessionRecorder implements SessionObserver, TimerListener {
   /** The number of ended sessions by cause. */
   readonly endedCounts = { client: 0, timeout: 0, operator: 0 };
+  /** The monotonic time from which on it has evidence. */
+  readonly startedMs: number;
   readonly #context: AdminContext;
   readonly #evidence = new WeakMap<Session, Evidence>();
   readonly #listeners = new Set<(end: SessionEnd) => void>();
@@ -39,6 +43,7 @@ export class SessionRecorder implements SessionObserver, TimerListener {
   /** Becomes the observer of the replica's sessions. */
   constructor(context: AdminContext) {
     this.#context = context;
+    this.startedMs = context.clock.monotonicMs();
     context.replica.state.sessions.observer = this;
   }
 
@@ -61,7 +66,7 @@ export class SessionRecorder implements SessionObserver, TimerListener {
   /** See `SessionObserver`. */
   onClient(session: Session, connection: ObservedClient): void {
     const client = clientOf(this.#context.replica, connection);
-    this.#note(session, { client, disconnection: null });
+    this.#note(session, { client, authIds: connection.authIds, disconnection: null });
     const id = formatLong(session.idHi, session.idLo);
     this.#clients.set(session, { id, timeMs: this.#context.clock.wallMs(), ...client });
     this.#scheduleFlush();
@@ -87,11 +92,12 @@ export class SessionRecorder implements SessionObserver, TimerListener {
     const { replica, clock } = this.#context;
     const { client, disconnection, operator } = this.#evidence.get(session) ?? noEvidence;
     const endedBy = this.#causeOf(session, xid);
+    const memberId = this.#lastMemberId(session, client);
     const end: SessionEnd = {
       id: formatLong(session.idHi, session.idLo),
       ...client,
       state: 'ended',
-      memberId: this.#lastMemberId(session, client),
+      memberId,
       timeoutMs: session.timeoutMs,
       endedAtMs: transaction?.timeMs ?? clock.wallMs(),
       endedBy,
@@ -101,6 +107,8 @@ export class SessionRecorder implements SessionObserver, TimerListener {
       // A connection from before a move to another member explains nothing.
       disconnection: learnerIdOf(session) === null ? disconnection : null,
       ...(endedBy === 'timeout' ? this.#silenceOf(session) : { silentMs: null, stalledMs: null }),
+      ...(endedBy === 'timeout' && this.#leaderViewOf(session, memberId)),
+      ...(endedBy !== 'client' && this.#blockOf(session)),
       ...this.#ephemeralsOf(session),
     };
     this.endedCounts[endedBy]++;
@@ -149,11 +157,47 @@ export class SessionRecorder implements SessionObserver, TimerListener {
     const { replica, clock, monitor } = this.#context;
     const nowMs = clock.monotonicMs();
     const silentMs = silentMsOf(replica, session, nowMs);
-    const stalls = monitor.stalls.between(
-      nowMs - Math.max(session.timeoutMs, silentMs ?? 0),
-      nowMs,
+    const sinceMs = nowMs - Math.max(session.timeoutMs, silentMs ?? 0);
+    if (sinceMs < this.startedMs) return { silentMs, stalledMs: null };
+    return { silentMs, stalledMs: Math.round(monitor.stalls.between(sinceMs, nowMs).totalMs) };
+  }
+
+  /** Only the leader knows which learner had a session last, and whether that one still follows. */
+  #leaderViewOf(
+    session: Session,
+    memberId: string | null,
+  ): Pick<SessionEnd, 'ownerId' | 'wasMemberAway'> {
+    const { replica } = this.#context;
+    if (replica.member?.role !== 'leading') return {};
+    const present = new Set([
+      replica.config.serverId,
+      ...servingLearners(replica).map(({ sid }) => sid),
+    ]);
+    const away = [...replica.member.view.current.config.members].filter(([id]) => !present.has(id));
+    const ownerId = learnerIdOf(session);
+    // An observer that seems to be away may follow through a follower, with its sessions.
+    const isDoubtful = ([id, { type }]: (typeof away)[number]): boolean =>
+      type === 'observer' && String(id) !== ownerId;
+    const isAway = away.some((each) => String(each[0]) === memberId && !isDoubtful(each));
+    return {
+      ...(ownerId !== null && !away.some(isDoubtful) && { ownerId }),
+      ...(isAway && { wasMemberAway: true }),
+    };
+  }
+
+  /** Names the block for which this member has closed the last connection of a session. */
+  #blockOf(session: Session): Pick<SessionEnd, 'blockedAs'> {
+    const { client, authIds, disconnection } = this.#evidence.get(session) ?? noEvidence;
+    const { inForce, stored } = this.#context.replica.state.rules;
+    if (disconnection?.by !== 'member' || inForce.of(authIds)?.isBlocked !== true) return {};
+    const nowMs = this.#context.clock.wallMs();
+    const rule = stored.rules.find(
+      (each) =>
+        each.kind === 'block' &&
+        (each.untilMs ?? Infinity) > nowMs &&
+        isClient(each.client, client),
     );
-    return { silentMs, stalledMs: Math.round(stalls.totalMs) };
+    return rule === undefined ? {} : { blockedAs: rule.client };
   }
 
   /** The first byte of a session's id is the last byte of the member that has opened it. */
@@ -182,6 +226,7 @@ export class SessionRecorder implements SessionObserver, TimerListener {
 
 interface Evidence {
   readonly client: Client;
+  readonly authIds: ObservedClient['authIds'];
   readonly disconnection: Disconnection | null;
   /** Whether this member has found it expired. */
   readonly hasExpired: boolean;
@@ -190,6 +235,7 @@ interface Evidence {
 
 const noEvidence: Evidence = {
   client: unknownClient,
+  authIds: [],
   disconnection: null,
   hasExpired: false,
   operator: null,

@@ -1,7 +1,7 @@
 import type { Znode } from '@meerkat/api';
-import { Store } from '../../base/store.ts';
-import { toEditable } from '../../content/editable.ts';
-import { t } from '../../language/translate.ts';
+import { Store } from '../base/store.ts';
+import { t } from '../language/translate.ts';
+import { toEditable } from './editable.ts';
 
 /** An edit that has not been saved. */
 export interface Draft {

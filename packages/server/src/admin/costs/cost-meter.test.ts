@@ -1,0 +1,79 @@
+import assert from 'node:assert/strict';
+import { test } from 'node:test';
+import type { ClientConnection, ClientRequest, Clock, Replica } from '@meerkat/engine';
+import { JuteReader, JuteWriter, OpCode } from '@meerkat/protocol';
+import { CostMeter } from './cost-meter.ts';
+
+/** A meter with one connection. `second` lets a second pass, in which `load` runs. */
+function meterOf() {
+  let nowMs = 0;
+  const connection = {
+    address: '10.0.0.1',
+    authIds: [],
+    openedMs: 0,
+    stats: { received: 0 },
+    sendCount: 0,
+    transferredBytes: 0,
+    waitedMs: 0,
+    settledUnits: 0,
+    unsettledUnits: 0,
+    pendingBytes: 0,
+  };
+  const replica = { intake: { connections: { all: () => [connection] } } };
+  const clock = { monotonicMs: () => nowMs, startTimer: () => 0 };
+  const meter = new CostMeter(replica as unknown as Replica, clock as unknown as Clock);
+  const seconds = (count: number, requests: number, load = (): void => {}): void => {
+    for (let left = count; left > 0; left--) {
+      load();
+      connection.stats.received += requests;
+      connection.transferredBytes += 10 * requests;
+      nowMs += 1000;
+      meter.onTimer();
+    }
+  };
+  const rate = () => meter.ratesOfConnection(connection as unknown as ClientConnection);
+  return { meter, seconds, rate };
+}
+
+function requestOf(path: string): ClientRequest {
+  const writer = new JuteWriter(64);
+  writer.writeInt(1);
+  writer.writeInt(OpCode.getData);
+  writer.writeString(path);
+  const reader = new JuteReader().reset(writer.bytes, 0, writer.length);
+  return { type: OpCode.getData, reader, start: 0 } as ClientRequest;
+}
+
+for (const [rounds, tolerance] of [
+  [50, 0],
+  [10_000, 0.15],
+] as const) {
+  test(`${rounds} writes a second count for their subtree, and reads for theirs`, () => {
+    const { meter, seconds } = meterOf();
+    const [read, write] = [requestOf('/app/x'), requestOf('/w')];
+    seconds(9, 0, () => {
+      for (let round = 0; round < rounds; round++) {
+        for (let count = 0; count < 12; count++) meter.onCost(read, 1, 2, 20);
+        meter.onCost(write, 1, 12, 30);
+      }
+    });
+    const rates = new Map(meter.rates().subtree);
+    for (const [path, expected] of Object.entries({ '/w': rounds, '/app': 12 * rounds })) {
+      const rate = Math.round(rates.get(path)?.requestsPerSecond ?? 0);
+      assert.ok(Math.abs(rate - expected) <= tolerance * expected, `${path}: ${rate}`);
+    }
+  });
+}
+
+test('the rate of a connection is that of the last seconds, whenever it was last asked for', () => {
+  const { seconds, rate } = meterOf();
+  seconds(1, 10_000);
+  assert.equal(rate().requestsPerSecond, 10_000);
+  seconds(30, 0);
+  assert.equal(rate().requestsPerSecond, 0);
+  seconds(10, 100);
+  for (let second = 0; second < 12; second++) {
+    seconds(1, 100);
+    assert.deepEqual([rate().requestsPerSecond, rate().bytesPerSecond], [100, 1000]);
+  }
+});
