@@ -1,4 +1,5 @@
 // Builds the static files of the web console and prints their compressed sizes. Run after tsc.
+import { readFileSync } from 'node:fs';
 import { basename, join } from 'node:path';
 import { fileURLToPath } from 'node:url';
 import { gzipSync } from 'node:zlib';
@@ -8,6 +9,19 @@ import { root } from '../shared/set-up.mjs';
 import { kilobytes, licenses, pageOptions } from './static-files.mjs';
 
 const folder = join(root, 'packages', 'console');
+
+/**
+ * Leaves out uPlot's bars, steps and splines, which the charts do not use. uPlot attaches them to
+ * its class, so esbuild would keep them.
+ * @type {import('esbuild').Plugin}
+ */
+const linesOnly = {
+  name: 'lines-only',
+  setup: (builder) =>
+    builder.onLoad({ filter: /uPlot\.esm\.js$/ }, ({ path }) => ({
+      contents: readFileSync(path, 'utf8').replace(/\(paths\.(bars|stepped|spline) += \w+\);/g, ''),
+    })),
+};
 
 /**
  * Builds the console into `outdir`.
@@ -25,6 +39,7 @@ export async function buildConsole(outdir = join(folder, 'dist', 'static'), budg
       { in: 'src/styles/console.css', out: 'console' },
     ],
     outdir,
+    plugins: [linesOnly],
   });
   const files = [...outputFiles, { path: join(outdir, 'licenses.txt'), contents: licenses() }];
   const sizes = files.map(({ path, contents }) => ({
