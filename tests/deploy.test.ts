@@ -15,8 +15,8 @@ test('the StatefulSet has the configuration of three members', () => {
   assert.equal(replicas, '3');
 });
 
-test('the settings in docs/reference/manual-set-up.md are the configuration of three members', () => {
-  const page = readFileSync(join(repositoryRoot, 'docs/reference/manual-set-up.md'), 'utf8');
+test('the settings in docs/guides/production.md are the configuration of three members', () => {
+  const page = readFileSync(join(repositoryRoot, 'docs/guides/production.md'), 'utf8');
   const blocks = [...page.matchAll(/```properties\n(.*?)```/gs)].map(([, block]) => block);
   requireMembers(blocks[0] ?? '', 3);
 });

@@ -110,7 +110,7 @@ peerTest(
 
 /** The scripts in the section about Debian's package. */
 function documentedSteps(): string[] {
-  const page = readFileSync(join(repositoryRoot, 'docs/reference/packages.md'), 'utf8');
+  const page = readFileSync(join(repositoryRoot, 'docs/guides/installing.md'), 'utf8');
   const section = page.split("### Replacing Debian's zookeeper")[1] ?? assert.fail('no section');
   return [...section.matchAll(/```sh\n(.*?)```/gs)].map(([, script = '']) => script);
 }

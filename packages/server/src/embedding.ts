@@ -13,7 +13,7 @@ export interface Log extends Omit<ServerLog, 'warnRateLimited'> {
 }
 
 /**
- * Starts a server in this process.
+ * Starts a server in this process. It handles no signals, and changes no flag of V8 or of `malloc`.
  *
  * @param config the `config` of `readConfigurationFile` or `readConfigurationArguments`
  * @param log by default, warnings and errors go to standard error

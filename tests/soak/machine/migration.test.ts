@@ -68,7 +68,7 @@ async function startZooKeeper(machine: Machine): Promise<void> {
 async function replaceZooKeeper(machine: Machine): Promise<void> {
   assert.match(await installPackage(machine), /To replace the ZooKeeper of this machine/);
   assert.doesNotMatch(await untilServing(machine), /meerkat/);
-  const lines = printed('reference/packages', "Replacing Debian's zookeeper").trim().split('\n');
+  const lines = printed('guides/installing', "Replacing Debian's zookeeper").trim().split('\n');
   await machine.run(lines.slice(0, -1).join('\n'));
   // The operator copies the data at this point, before the last line starts Meerkat.
   await assertNoJava(machine);

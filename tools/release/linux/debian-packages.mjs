@@ -71,7 +71,6 @@ async function commonFiles() {
     ...Object.fromEntries(units),
     'usr/share/bash-completion/completions/meerkat': await completion('bash'),
     [`${documents}/changelog.gz`]: gzipSync(source('CHANGELOG.md'), { level: 9 }),
-    [`${documents}/installing.md`]: source('docs/reference/packages.md'),
   };
 }
 

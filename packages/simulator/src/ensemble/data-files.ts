@@ -75,7 +75,7 @@ export function isKnownToAll(
 
 /**
  * Whether no other voter has the history id that an observer has too. The voters would draw a new
- * one, and the observer would wait for its operator (`compatibility.md`).
+ * one, and the observer would wait for its operator (`migrating.md`).
  */
 export function isLastKeeperForObserver(member: EnsembleMember, world: Voters): boolean {
   const id = recordOf(member)?.id ?? null;

@@ -7,7 +7,7 @@ import type { Project } from './project.ts';
 
 /** Checks that the program of the manual starts a server, uses it, and ends by itself. */
 export async function assertRunsExample(project: Project, node = 'node'): Promise<void> {
-  const page = readFileSync(join(repositoryRoot, 'docs/reference/packages.md'), 'utf8');
+  const page = readFileSync(join(repositoryRoot, 'docs/guides/installing.md'), 'utf8');
   project.write('example.mjs', /^```js\n(.*?)^```/ms.exec(page)?.[1] ?? '');
   const { stdout, stderr } = await project.run(node, 'example.mjs');
   assert.deepEqual([stdout, stderr], ["[ 'zookeeper' ]\n", '']);

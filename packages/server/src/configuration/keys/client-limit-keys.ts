@@ -77,7 +77,7 @@ export const clientLimitKeys: readonly ConfigurationKey[] = [
     'keeperExtensions',
     strictBoolean,
     'false',
-    'offers [the operations of ClickHouse Keeper](clickhouse.md). Only in Meerkat',
+    'offers [the operations of ClickHouse Keeper](../guides/migrating.md#clickhouse). Only in Meerkat',
     'server.replica.keeperExtensions',
   ),
 ];

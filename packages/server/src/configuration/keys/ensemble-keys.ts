@@ -133,7 +133,7 @@ export const ensembleKeys: readonly ConfigurationKey[] = [
     'acceptLossAutomatically',
     strictBoolean,
     'false',
-    'for throw-away ensembles: the members [end a wait by themselves](manual-set-up.md#throw-away-ensembles), and may lose acknowledged writes as ZooKeeper does; only in Meerkat',
+    'for throw-away ensembles: the members [end a wait by themselves](../guides/production.md#throw-away-ensembles), and may lose acknowledged writes as ZooKeeper does; only in Meerkat',
     'server.acceptsLoss',
   ),
   supported(

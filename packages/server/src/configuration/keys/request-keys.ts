@@ -43,7 +43,7 @@ export const requestKeys: readonly ConfigurationKey[] = [
     'multiRead.maxOps',
     atLeast(0, orDefault(decodedInteger({ unit: 'reads' }))),
     '1000',
-    "a multiRead with more reads fails with BADARGUMENTS; 0 means no limit. [Keeper's form](clickhouse.md#large-requests) has other limits",
+    "a multiRead with more reads fails with BADARGUMENTS; 0 means no limit. [Keeper's form](../guides/migrating.md#clickhouse) has other limits",
     'server.replica.limits.multiReadOperationsMax',
   ),
   supported(
