@@ -1,14 +1,18 @@
 # Number of voters: 3 tolerate one failure, 5 tolerate two. 1 is a standalone server.
+# Change it by one at a time. From 4 to 3, Kubernetes stops two pods at once, so requests pause.
 replicaCount: 3
 
 # Members that serve clients and do not vote. Their clients notice no restart of the voters.
+# Their ids begin at 101, and the certificate needs their names: <name>-observers-0.<name>-observers.
+# A new image, or a change of config or of a count, also restarts them, one at a time.
 observers:
   count: 0
   # Default: those of the voters.
   resources: {}
 
 # An upgrade is refused while a member is not ready, because the rollout would stop a second one.
-# Set this for the one upgrade that repairs the member.
+# Set this for the one upgrade that repairs the member. Do not keep it in a file, or carry it along
+# with --reuse-values. Before 1.37, Kubernetes does not replace all pods that are not ready.
 upgradeWhileDown: false
 
 # The pods mount their volumes, but run no server. Set this only for the steps of a restore.
@@ -39,11 +43,16 @@ config:
 
 # Name of a Secret with key stores, password files or a JAAS file. It is mounted at /secrets.
 # For one of cert-manager, the key store is /secrets/tls.crt, and the trust store /secrets/ca.crt.
+# With TLS, the commands in a pod use the certificate of its member.
 existingSecret: ""
 
 # With a store, the members back up, and pods without data begin no empty tree beside a backup.
+# Without one, nothing tells a new release from one that has lost all its volumes.
+# A failing backup leaves the pods ready, but shows in meerkat status and in the alerts.
 backup:
   # s3://bucket/folder, or a folder on a volume that all pods mount. Each release needs its own.
+  # Create a folder below the mount point yourself. For a bucket, pass its variables with
+  # extraEnvFrom, or give a role to the serviceAccount.
   store: ""
   # The key of an encrypted store, such as /secrets/backup.key.
   keyFile: ""
@@ -55,7 +64,8 @@ podMonitor:
   enabled: false
   # Those by which your Prometheus selects it.
   labels: {}
-  # Further fields of its endpoint, such as interval or tlsConfig.
+  # Further fields of its endpoint, such as interval or tlsConfig. Without tlsConfig, Prometheus
+  # does not verify the certificates of the pods.
   endpoint: {}
 
 serviceAccount:
@@ -81,6 +91,7 @@ persistence:
   # Default: the default class of the cluster.
   storageClass: ""
 
+# For the memory, see docs/reference/limits.md#memory. A restore test runs within this limit.
 resources:
   requests: { cpu: 500m, memory: 1Gi }
   limits: { memory: 2Gi }
@@ -96,7 +107,7 @@ networkPolicy:
   # [{ namespaceSelector: { matchLabels: { kubernetes.io/metadata.name: monitoring } } }]
   monitoring: []
 
-# On OpenShift, set the three ids to false.
+# The pods meet the Pod Security Standard "restricted". On OpenShift, set the three ids to false.
 podSecurityContext:
   runAsNonRoot: true
   runAsUser: 1000
