@@ -5,7 +5,7 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { test } from 'node:test';
 import { repositoryRoot } from './harness/paths.ts';
-import { renderCommandsPage } from './process/promises/surface/commands-page.ts';
+import { helpRecord, renderHelpRecord } from './process/promises/surface/help-record.ts';
 import { tool } from './support/tools.ts';
 
 interface StyleCheck {
@@ -70,10 +70,10 @@ test('the linter forbids real time and randomness in the world of the playground
   assert.deepEqual(stdout.match(/\w+\.ts:\d/g)?.sort(), expected);
 });
 
-test('docs/reference/commands.md is up to date with the help texts', async () => {
-  const page = readFileSync(join(repositoryRoot, 'docs/reference/commands.md'), 'utf8');
-  const expected = await renderCommandsPage();
-  assert.ok(page === expected, 'docs/reference/commands.md is out of date: run `npm run generate`');
+test('the record of the help texts is up to date', async () => {
+  const record = readFileSync(join(repositoryRoot, helpRecord), 'utf8');
+  const expected = await renderHelpRecord();
+  assert.ok(record === expected, `${helpRecord} is out of date: run \`npm run generate\``);
 });
 
 test('the compiled WebAssembly module is up to date with its text', async () => {

@@ -77,35 +77,37 @@ test('docs/README.md lists every page', () => {
   assert.deepEqual(missing.map(repositoryPath), []);
 });
 
-test('docs/reference/log-messages.md describes all storage errors and exit codes', () => {
-  const page = readFileSync(join(repositoryRoot, 'docs/reference/log-messages.md'), 'utf8');
-  const errors = sourceOf('packages/engine/src/storage/files/storage-error.ts');
-  const kinds = /type StorageErrorKind =([^;]+);/.exec(errors)?.[1]?.match(/\w+(?=')/g) ?? [];
+test('the guide for monitoring has all exit codes of the server', () => {
+  const rows = sourceOf('docs/guides/monitoring.md').match(/(?<=^\| )[\d, ]+(?= \|)/gm) ?? [];
+  const codes = sourceOf('packages/server/src/exit-codes.ts').match(/(?<=^ {2}\w+: )\d+(?=,$)/gm);
+  assert.ok(codes !== null && codes.length > 5);
+  assert.deepEqual(rows.join(', ').split(', '), codes);
+});
+
+test('the comment of StorageErrorKind describes each kind', () => {
+  const source = sourceOf('packages/engine/src/storage/files/storage-error.ts');
+  const kinds = /type StorageErrorKind =([^;]+);/.exec(source)?.[1]?.match(/\w+(?=')/g) ?? [];
   assert.ok(kinds.length > 5);
-  for (const kind of kinds) assert.ok(page.includes(`\`${kind}\``), `no word about ${kind}`);
-  const codes = [...sourceOf('packages/server/src/exit-codes.ts').matchAll(/^ {2}\w+: (\d+),$/gm)];
-  assert.ok(codes.length > 5);
-  for (const [, code] of codes) assert.ok(page.includes(`\n| ${code} |`), `no word about ${code}`);
+  assert.deepEqual(source.match(/(?<=^ \* \| `)\w+(?=` \| \S)/gm), kinds);
 });
 
-test('docs/reference/log-messages.md has every reason for which a member looks for a leader again', () => {
-  const page = readFileSync(join(repositoryRoot, 'docs/reference/log-messages.md'), 'utf8');
-  const source = sourceOf('packages/server/src/messages/reason-texts.ts');
-  const table = /\nconst texts.*?\n\};\n/s.exec(source)?.[0] ?? '';
-  const reasons = [...table.matchAll(/^ {2}(\w+): /gm)].map(([, reason]) => reason);
-  assert.ok(reasons.length > 20);
-  const missing = reasons.filter((reason) => !page.includes(`\`${reason}\``));
-  assert.deepEqual(missing, []);
+test('each alert has its own runbook', () => {
+  const [, ...rules] = sourceOf('deploy/monitoring/alerts.yaml').split('- alert: ');
+  assert.ok(rules.length > 20);
+  const runbooks = rules.map((rule) => {
+    const [, runbook] = /^ {10}runbook: >-\n((?: {12}\S.*\n)+)/m.exec(rule) ?? [];
+    assert.ok(runbook, `${rule.split('\n')[0]} has no runbook`);
+    return runbook;
+  });
+  assert.equal(new Set(runbooks).size, rules.length);
 });
 
-test('each alert names its own runbook', () => {
-  const rules = sourceOf('deploy/monitoring/alerts.yaml');
-  const alerts = rules.match(/(?<=- alert: )\w+/g) ?? [];
-  assert.deepEqual(sourceOf('docs/guides/alerts.md').match(/(?<=^## )\w+/gm), alerts);
-  assert.deepEqual(
-    rules.match(/(?<=runbook: docs\/guides\/alerts.md#)\w+/g),
-    alerts.map((name) => name.toLowerCase()),
-  );
+test('the index of docs/reference/commands.md has exactly the commands of the help', () => {
+  const [index = ''] = sourceOf('docs/reference/commands.md').split(/^## /m);
+  const help = sourceOf('tests/process/promises/records/help.txt');
+  const commands = help.match(/(?<=^# meerkat )\S+$/gm) ?? [];
+  assert.ok(commands.length > 20);
+  assert.deepEqual(index.match(/(?<=`)[\w-]+(?=`)/g)?.sort(), commands.sort());
 });
 
 test('only the upgrade notes name earlier releases of Meerkat', () => {

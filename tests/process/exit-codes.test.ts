@@ -10,7 +10,7 @@ import { repositoryRoot, temporaryDirectory } from '../harness/paths.ts';
 import { freePort } from '../harness/ports.ts';
 import { machineWith } from '../support/admin/service-machine.ts';
 
-/* The table "Exit codes" of docs/reference/shell.md. The expected codes come from that page. */
+/* The table "Exit codes" of docs/reference/commands.md. The expected codes come from that page. */
 
 const cwd = temporaryDirectory('exit-codes');
 const env = machineWith(join(cwd, 'none'));
@@ -118,11 +118,10 @@ const rows: readonly Row[] = [
   },
 ];
 
-const manual = readFileSync(join(repositoryRoot, 'docs/reference/shell.md'), 'utf8');
+const manual = readFileSync(join(repositoryRoot, 'docs/reference/commands.md'), 'utf8');
 const table = (/^## Exit codes$.*?^\|---.*?\n(.*?)\n\n/ms.exec(manual)?.[1] ?? '')
   .split('\n')
-  .map((line) => line.slice(2).split(' | '))
-  .filter(([, code]) => code !== 'see their help');
+  .map((line) => line.slice(2).split(' | '));
 
 before(async () => {
   const member = [closed, await freePort(), await freePort(), await freePort()].join(':');

@@ -1,6 +1,5 @@
-// `npm run generate`: generates the record codecs from the schema, the WebAssembly module, and the
-// pages that are derived from the sources: docs/reference/errors.md,
-// docs/reference/configuration.md and docs/reference/commands.md.
+// `npm run generate`: generates the record codecs from the schema, the WebAssembly module,
+// docs/reference/errors.md, docs/reference/configuration.md, and the record of the help texts.
 import { writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { pathToFileURL } from 'node:url';
@@ -21,11 +20,12 @@ const { renderConfigurationPage } = await import('@meerkat/server');
 writeFileSync(join(root, 'docs/reference/configuration.md'), renderConfigurationPage());
 
 compile('tests');
-const commandsPage = join(root, 'tests/dist/process/promises/surface/commands-page.js');
-const { renderCommandsPage } = /** @type {{ renderCommandsPage: () => Promise<string> }} */ (
-  await import(pathToFileURL(commandsPage).href)
-);
-writeFileSync(join(root, 'docs/reference/commands.md'), await renderCommandsPage());
+const helpModule = join(root, 'tests/dist/process/promises/surface/help-record.js');
+const { helpRecord, renderHelpRecord } =
+  /** @type {{ helpRecord: string, renderHelpRecord: () => Promise<string> }} */ (
+    await import(pathToFileURL(helpModule).href)
+  );
+writeFileSync(join(root, helpRecord), await renderHelpRecord());
 
 /** @param {string} project */
 function compile(project) {

@@ -9,7 +9,7 @@ export const errorTable: readonly ErrorRow[] = [
   row(-2, 'RUNTIMEINCONSISTENCY', 'Not executed, because another operation of the multi failed'),
   row(-3, 'DATAINCONSISTENCY', 'The data on the server is inconsistent'),
   row(-4, 'CONNECTIONLOSS', 'The connection was lost; the operation may have been executed'),
-  row(-5, 'MARSHALLINGERROR', 'The request or the reply could not be decoded'),
+  row(-5, 'MARSHALLINGERROR', 'The request or the reply is too large, or could not be decoded'),
   row(-6, 'UNIMPLEMENTED', 'The server does not support this operation'),
   row(-7, 'OPERATIONTIMEOUT', 'The operation took too long'),
   row(-8, 'BADARGUMENTS', 'An argument of the request is not valid'),
@@ -38,7 +38,7 @@ export const errorTable: readonly ErrorRow[] = [
     'SESSIONCLOSEDREQUIRESASLAUTH',
     'The session was closed because it had not authenticated',
   ),
-  row(-125, 'QUOTAEXCEEDED', 'The write would exceed a quota, a limit, or the memory of a member'),
+  row(-125, 'QUOTAEXCEEDED', 'The write would exceed a znode quota, the memory quota, or a limit'),
   row(-127, 'THROTTLEDOP', 'The server is overloaded and dropped the request'),
 ];
 

@@ -1,5 +1,8 @@
 import assert from 'node:assert/strict';
+import { readFileSync } from 'node:fs';
+import { join } from 'node:path';
 import { test } from 'node:test';
+import { repositoryRoot } from '../../harness/paths.ts';
 import {
   isInHistory,
   newestRelease,
@@ -16,6 +19,7 @@ import {
   removalsIn,
   unlistedErrors,
 } from './manual/removed-names.ts';
+import { helpRecord } from './surface/help-record.ts';
 
 /*
  * The present parser accepts the commands in the manual of the newest release, except those that
@@ -23,7 +27,10 @@ import {
  */
 
 const skip = !isInHistory(releaseRevision) && `this clone lacks ${releaseRevision}`;
-const reference = 'docs/reference/commands.md';
+/** Up to 0.7.0, a page of the manual had the help. */
+const reference = isInHistory(`${releaseRevision}:${helpRecord}`)
+  ? helpRecord
+  : 'docs/reference/commands.md';
 
 function unlistedBreaks(uses: readonly CommandUse[], rows: readonly Removal[]): string[] {
   return uses.flatMap((use) => {
@@ -48,6 +55,12 @@ test(`the options and examples in the help of ${newestRelease} are accepted or l
   const uses = usesInReference(readReleaseFile(reference));
   assert.ok(uses.length > 400);
   assert.deepEqual(unlistedBreaks(uses, removals), []);
+});
+
+test('the options and examples in the present record of the help are accepted', () => {
+  const uses = usesInReference(readFileSync(join(repositoryRoot, helpRecord), 'utf8'));
+  assert.ok(uses.length > 400);
+  assert.deepEqual(unlistedBreaks(uses, []), []);
 });
 
 test('the replacements in the changelog are accepted', () => {

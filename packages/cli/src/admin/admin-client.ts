@@ -237,7 +237,7 @@ export function explained(error: unknown): unknown {
 
 /** Throws the failure to read the settings of a connection as an `AdminError`. */
 export function unusableSettings(error: unknown): never {
-  const hint = 'See docs/reference/shell.md#name-an-ensemble-and-an-identity.';
+  const hint = 'See docs/reference/commands.md#name-an-ensemble-and-an-identity.';
   throw new AdminError({ code: 'BADARGUMENTS', message: errorText(error), hint }, error);
 }
 

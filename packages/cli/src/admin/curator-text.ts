@@ -2,6 +2,6 @@
 export function curatorText(names: readonly string[]): [fault: string, remedy: string] {
   return [
     `Curator does not find ${names.join(', ')}: it takes its servers from the server.N lines, and not all have a client address that it can use`,
-    'Complete them: docs/guides/troubleshooting.md#curator-knows-only-some-members.',
+    'Complete them: docs/guides/monitoring.md#curator-knows-only-some-members.',
   ];
 }

@@ -1,6 +1,6 @@
 import type { Command } from 'commander';
 
-/** The exit codes of commands. docs/reference/shell.md lists the commands that have others. */
+/** The exit codes of commands. docs/reference/commands.md lists the commands that have others. */
 export const ExitCode = {
   /** Done, nothing to do, or yes. */
   ok: 0,

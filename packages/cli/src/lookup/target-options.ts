@@ -27,7 +27,7 @@ export function withTargetOptions(command: Command): Command {
 
 /** Explains the defaults, for the help of a command. */
 export const targetHelp: string = `Without options, the ensemble is that of MEERKAT_SERVER, of a client.properties, or of the member
-on this machine: see docs/reference/shell.md#name-an-ensemble-and-an-identity.`;
+on this machine: see docs/reference/commands.md#name-an-ensemble-and-an-identity.`;
 
 /** Explains the defaults and how to sign in, for the help of a command. */
 export const signInHelp: string = `${targetHelp}

@@ -99,7 +99,7 @@ export class ConnectionLossError extends ZooKeeperError {
   }
 }
 
-/** MARSHALLINGERROR (-5): the request or the reply could not be decoded. */
+/** MARSHALLINGERROR (-5): the request or the reply is too large, or could not be decoded. */
 export class MarshallingError extends ZooKeeperError {
   protected static override readonly meerkatClass: string = 'MarshallingError';
   override readonly name: string = 'MarshallingError';
@@ -324,7 +324,7 @@ export class SessionClosedRequireSaslAuthError extends ZooKeeperError {
   }
 }
 
-/** QUOTAEXCEEDED (-125): the write would exceed a quota, a limit, or the memory of a member. */
+/** QUOTAEXCEEDED (-125): the write would exceed a znode quota, the memory quota, or a limit. */
 export class QuotaExceededError extends ZooKeeperError {
   protected static override readonly meerkatClass: string = 'QuotaExceededError';
   override readonly name: string = 'QuotaExceededError';

@@ -2,7 +2,7 @@ import { dialTimedOut } from './ports.ts';
 
 /**
  * Why a member stopped leading, following or observing, as data. The shell has the text and the
- * advice for each code; docs/reference/log-messages.md has a row for each.
+ * advice for each code.
  */
 export type RoleEndReason =
   | LearnerEndReason

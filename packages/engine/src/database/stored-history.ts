@@ -365,7 +365,7 @@ export class StoredHistory {
   #dismissDigests(database: Database, firstZxid: number): void {
     database.disownLog();
     if (this.#record !== null) this.update({ acceptedZxid: database.lastZxid() });
-    const text = `the server that led has logged wrong digests from ${formatZxid(firstZxid)} on. The data is intact, and needs no repair`;
+    const text = `the server that led has logged wrong digests from ${formatZxid(firstZxid)} on. The data is intact, and needs no repair. If that server ran Meerkat, report the fault`;
     this.#notice('wrong digests', text);
   }
 

@@ -377,7 +377,11 @@ export class ClientIntake implements ReplySink, DispatchHost, OpeningHost, Reply
     }
     if (type === OpCode.closeSession) this.close(connection);
     else if (error === ErrorCode.marshallingError && this.#hasOutdatedFlags(connection)) {
-      this.refuse(connection, 'keeper-writes', "not every voter has Keeper's writes any more");
+      this.refuse(
+        connection,
+        'keeper-writes',
+        "not every voter has Keeper's writes any more. Set keeperExtensions=true on all voters",
+      );
     } else if (connection.deferredCount > 0) this.#dispatcher.waiting.drain(connection);
   }
 

@@ -197,7 +197,7 @@ export class ReadDispatcher {
     const sent = this.#host.replies.end(writer, frame, error);
     if (sent !== error) {
       const description = describeRequest(type, reader.bytes, record, reader.end);
-      const detail = `the answer to ${description} has ${length} bytes, more than maxResponseBytes`;
+      const detail = `the answer to ${description} has ${length} bytes, more than maxResponseBytes. Read less at a time, or raise that key`;
       this.#host.notice('long-response', connection, detail);
     }
     const hasCost = answerCost(type, length) > 0 || type === OpCode.getEphemerals;

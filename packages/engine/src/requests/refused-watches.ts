@@ -26,7 +26,7 @@ export class RefusedWatches {
   add(connection: ClientConnection): void {
     const detail =
       this.#closing.get(connection)?.detail ??
-      `not all of its watches fit after a reconnect: ${watchesFullText(this.#state, connection)}`;
+      `not all of its watches fit after a reconnect, and it keeps its locks while it tries again: ${watchesFullText(this.#state, connection)}`;
     const untilMs = this.#host.clock.nowMs + restoredWatchLimits.nextListMs;
     this.#closing.set(connection, { untilMs, detail });
     connection.hasRefusedWatches = true;

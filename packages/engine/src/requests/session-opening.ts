@@ -128,7 +128,11 @@ export class SessionOpening {
     if (outcome.kind === 'refused')
       return this.#host.refuse(connection, 'handshake', outcome.reason);
     if (!this.#host.admitSession(outcome.kind !== 'new')) {
-      return this.#host.refuse(connection, 'throttled', 'too many sessions are being created');
+      return this.#host.refuse(
+        connection,
+        'throttled',
+        'more sessions are being created than connection_throttle_tokens allows',
+      );
     }
     if (outcome.kind !== 'new') this.#host.counters.connectionRevalidations++;
     if (outcome.kind === 'renewed') this.#countReturn(connection, outcome.session);

@@ -7,55 +7,35 @@ const introduction = `# Configuration
 
 <!-- Generated from the table of keys in packages/server. Do not edit: a test compares. -->
 
-\`meerkat server zoo.cfg\` reads ZooKeeper's configuration file, which has the syntax of Java
-properties. This page lists all keys of ZooKeeper's servers. All of them can be set in the file,
-with or without the prefix \`zookeeper.\`, including those that Java accepts only on its command
-line. Unknown keys cause a warning, or [prevent the start](security.md#unknown-keys) if they may
-ask for security.
-
-\`meerkat server <port> <dataDir> [tickTime] [maxClientCnxns]\` starts a server without a file.
-
-## Encodings
-
-\`zoo.cfg\` and the other text files are read as UTF-8. They may have a byte order mark, any line ends, and
-comments in another encoding. A file in UTF-16, or a value that is not UTF-8, is refused with its line. For a path,
-the message has the line with \`\\u\` escapes that keeps the directory in use. [Limits](limits.md#files) has the sizes.
-
-A password file may end with empty lines. As in Java, blanks belong to the password, and quotes to a value. The server
-does not create a \`dataDir\` whose name seems misread: with quotes, a comment, an invisible character or a single
-backslash. The same holds for \`dataLogDir\` once the server has data.
-
-Java reads \`zoo.cfg\` as ISO 8859-1, and needs \`\\u\` escapes for other letters.
-For \`dataDir=/srv/données\` in UTF-8, Java creates \`/srv/donnÃ©es\`. Such a file or directory stays in use, with a
-warning, until you rename it. If a data directory has data under both names, the server does not start.
-When Java rewrites \`zoo.cfg\`, it replaces escapes with letters in its default charset. If that is not UTF-8, write them again.
+\`meerkat server zoo.cfg\` reads ZooKeeper's configuration file. Every key can be set there, with or without the prefix \`zookeeper.\`.
+Only Meerkat has the keys with †. Unknown keys cause a warning, or [prevent the start](security.md#unknown-keys) if they may ask for security.
+At its start, the server logs why it ignores a key.
 
 ## Invalid values
 
-Values have the same meaning as in ZooKeeper, which has two kinds of keys:
+As in ZooKeeper, an invalid port, directory, \`tickTime\`, limit in ticks or member prevents the start. Other keys are system properties in Java, and cause a
+warning: an invalid number means the default, and every value except \`true\` means \`false\`. Numbers may be hexadecimal (\`0x10\`) or octal (\`010\`).
 
-- **Keys of the configuration file** (ports, directories, \`tickTime\`, limits in ticks, members). An
-  invalid or empty value prevents the start. The error names the file, the line, the key, the value
-  and the remedy; the exit code is 2.
-- **Other keys**, which Java turns into system properties. If a number is missing, invalid or has a
-  unit, the default applies. Numbers may be hexadecimal (\`0x10\`) or octal (\`010\`). For
-  \`true/false\`, every value except \`true\` means \`false\`, even if the default is \`true\`. The
-  server logs a warning if a value has such an unexpected meaning.
+## Encodings
+
+Text files must be UTF-8, except in comments. As in Java, quotes belong to a value, and blanks to a password. The server names a line that it may have misread.
+
+Java reads \`zoo.cfg\` as ISO 8859-1, and needs \`\\u\` escapes for other letters. If it has created \`/srv/donnÃ©es\` for \`dataDir=/srv/données\`, Meerkat uses
+that directory until you rename it. Check the escapes after Java has rewritten the file.
 `;
 
 /** The keys without a row in the table, and the sentence that introduces each kind. */
 const unsupported: readonly { readonly support: Support; readonly title: string }[] = [
   {
     support: 'refused',
-    title: 'Not supported. The server does not start if these keys differ from their defaults:',
+    title: 'The server does not start if these keys differ from their defaults:',
   },
   { support: 'notYet', title: 'Not supported yet. These keys cause a warning:' },
-  { support: 'ignored', title: 'Ignored:' },
 ];
 
 const supportedKeys = keyGroups.flatMap(({ keys }) => keys).filter(isSupported);
 
-const alikeTitle = 'These keys have the type, default and meaning of their namesakes in `ssl.*`:';
+const alikeTitle = 'These keys work like their namesakes in `ssl.*`:';
 
 /** The text of `docs/reference/configuration.md`. */
 export function renderConfigurationPage(): string {
@@ -68,6 +48,8 @@ export function renderConfigurationPage(): string {
       const list = keysByReason(keys.filter((key) => key.support === support));
       if (list !== '') parts.push(heading, list);
     }
+    const ignored = keys.filter(({ support }) => support === 'ignored').map(listedName);
+    if (ignored.length > 0) parts.push('Ignored:', item(ignored.join(', ')));
     return parts.filter((part) => part !== '').join('\n\n');
   });
   return `${introduction}\n${sections.join('\n\n')}\n`;
@@ -87,27 +69,34 @@ function isLikeClientTls(key: ConfigurationKey): boolean {
 
 function table(keys: readonly ConfigurationKey[]): string {
   if (keys.length === 0) return '';
-  const rows = keys.map(({ name, type, default: defaultText, description }) => {
-    const cells = [
-      code(name),
-      cell(type),
-      defaultText === null ? '' : code(defaultText),
-      cell(description),
-    ];
-    return `| ${cells.join(' | ')} |`;
-  });
-  return ['| Key | Type | Default | Meaning |', '|---|---|---|---|', ...rows].join('\n');
+  // Keys with the same cells, such as the passwords of several stores, share a row.
+  const names = new Map<string, string[]>();
+  for (const key of keys) {
+    const meaning = key.description.replace(/[.;] only in Meerkat$/i, '');
+    const mark = meaning === key.description ? '' : '†';
+    const cells = `${cell(valueText(key))} | ${cell(meaning)}`;
+    names.set(cells, [...(names.get(cells) ?? []), `${code(key.name)}${mark}`]);
+  }
+  const rows = [...names].map(([cells, list]) => `| ${list.join(', ')} | ${cells} |`);
+  return ['| Key | Default (type) | Meaning |', '|---|---|---|', ...rows].join('\n');
+}
+
+/** The default and the type of a key. A default of `true` or `false` shows the type. */
+function valueText({ type, default: defaultText }: ConfigurationKey): string {
+  if (defaultText === null) return `(${type})`;
+  return type === 'true/false' ? code(defaultText) : `${code(defaultText)} (${type})`;
+}
+
+function listedName({ name }: ConfigurationKey): string {
+  const hasRows = supportedKeys.some((key) => key.name.startsWith(name.replace(/\*$/, '')));
+  return name.endsWith('*') && hasRows ? `the rest of ${code(name)}` : code(name);
 }
 
 /** One list item for each reason, with all its keys. */
 function keysByReason(keys: readonly ConfigurationKey[]): string {
   const names = new Map<string, string[]>();
-  for (const { name, description } of keys) {
-    const hasRows = supportedKeys.some((key) => key.name.startsWith(name.replace(/\*$/, '')));
-    const text = name.endsWith('*') && hasRows ? `the rest of ${code(name)}` : code(name);
-    const known = names.get(description);
-    if (known === undefined) names.set(description, [text]);
-    else known.push(text);
+  for (const key of keys) {
+    names.set(key.description, [...(names.get(key.description) ?? []), listedName(key)]);
   }
   return [...names]
     .map(([description, list]) => item(`${description}: ${list.join(', ')}`))

@@ -225,7 +225,7 @@ test('unknown, unsupported and ignored keys are logged with one line for each ki
     {
       level: 'info',
       message:
-        'ignored configuration keys, see docs/reference/configuration.md: nio.numWorkerThreads, zookeeper.maxResponseCacheSize',
+        'ignored configuration keys: nio.numWorkerThreads (`ioThreads` sets the threads for client connections), zookeeper.maxResponseCacheSize (replies are not cached)',
     },
   ]);
 });

@@ -258,7 +258,7 @@ class ConfigurationReader {
     for (const message of this.#warnings) notices.push({ level: 'warn', message });
     addKeys('warn', 'unknown configuration keys, check their spelling', this.#unknown);
     addKeys('warn', `configuration keys that are not supported yet, ${seePage}`, this.#notYet);
-    addKeys('info', `ignored configuration keys, ${seePage}`, this.#ignored);
+    addKeys('info', 'ignored configuration keys', this.#ignored);
     return notices;
   }
 
@@ -272,7 +272,7 @@ class ConfigurationReader {
     }
     if (value !== '') this.#applied.add(withoutPrefix(name));
     if (key.support === 'notYet') this.#notYet.push(shownKey(name));
-    if (key.support === 'ignored') this.#ignored.push(shownKey(name));
+    if (key.support === 'ignored') this.#ignored.push(`${shownKey(name)} (${key.description})`);
     try {
       key.apply(this.#draft, value, (warning) => {
         const place = formatPlace({ file: this.#file, line: property.line });

@@ -23,9 +23,64 @@ test('a full disk during synchronisation is reported with its remedy', () => {
 test('a commit without a proposal and a commit in the wrong order have different texts', () => {
   const textOf = (oldestZxid: number): string =>
     reasonText({ code: 'commitUnexpected', zxid: 0x100000002, oldestZxid });
-  assert.equal(textOf(-1), 'the leader committed 0x100000002, which it had not proposed');
-  assert.equal(
+  assert.match(textOf(-1), /^the leader committed 0x100000002, which it had not proposed\. /);
+  assert.match(
     textOf(0x100000001),
-    'the leader committed 0x100000002 before the older 0x100000001',
+    /^the leader committed 0x100000002 before the older 0x100000001\. /,
   );
+});
+
+type Reason = Parameters<typeof reasonText>[0];
+
+const check = /\. (If it happens again, c|C)heck /;
+const report = /\. If only members use the quorum ports, report this/;
+
+/** The remedy in the text of each reason; null if the operator has nothing to do. */
+const remedies: Record<Reason['code'], RegExp | null> = {
+  leaderUnreachable: /open the first port/,
+  leaderDisconnected: /read the log of that server/,
+  leaderSilent: check,
+  leaderSilentToQuorum: check,
+  leaderTooSlow: check,
+  snapshotTooLarge: check,
+  quorumLost: check,
+  epochTimeout: check,
+  syncTimeout: check,
+  diskStuck: check,
+  epochOutdated: check,
+  historyLost: check,
+  treeDifferent: check,
+  packetMalformed: report,
+  packetUnexpected: report,
+  epochInvalid: report,
+  syncInvalid: report,
+  proposalsMissing: report,
+  commitUnexpected: report,
+  commitsMissing: report,
+  configurationInvalid: report,
+  epochsExhausted: /into a new ensemble/,
+  historyNotWritten: /give the user of the server permission/,
+  storageFailed: /give the user of the server permission/,
+  listenFailed: /choose one above 1023/,
+  historyDamaged: null,
+  historyDifferent: null,
+  snapshotNeeded: null,
+  truncateFailed: null,
+  membersChanged: null,
+  handedOver: null,
+  steppedDown: null,
+  followerPreferred: null,
+  lossAccepted: null,
+  voterLooking: null,
+  voterAhead: null,
+  laterEpoch: null,
+  resigned: null,
+  zxidsExhausted: null,
+};
+
+test('each reason for which an operator has to act says what to do', () => {
+  const fields = { cause: 'EACCES', zxid: 3, lastZxid: 1, oldestZxid: 2 };
+  for (const [code, remedy] of Object.entries(remedies)) {
+    if (remedy !== null) assert.match(reasonText({ ...fields, code } as Reason), remedy, code);
+  }
 });

@@ -13,6 +13,9 @@ export interface ReplicaListener {
   publicId(id: Id): Id;
 }
 
+const slowSyncText =
+  'syncing the transaction log to disk was slow; if that repeats, give dataLogDir a disk of its own';
+
 /** Logs the events of a replica. */
 export function logReplica(log: Log, listener: ReplicaListener): ReplicaEvents {
   return {
@@ -43,11 +46,7 @@ export function logReplica(log: Log, listener: ReplicaListener): ReplicaEvents {
       log.info(isChanging ? `clients reconnect once to get new ${kind}` : `sessions have ${kind}`);
     },
     onLogFailed: (error) => listener.onLogFailed(error),
-    onSlowSync(elapsedMs) {
-      log.warnRateLimited('slow-sync', 'syncing the transaction log to disk was slow', {
-        elapsedMs,
-      });
-    },
+    onSlowSync: (elapsedMs) => log.warnRateLimited('slow-sync', slowSyncText, { elapsedMs }),
     onSnapshotWritten(snapshot) {
       log.info('snapshot written', { ...snapshot, zxid: formatZxid(snapshot.zxid) });
     },

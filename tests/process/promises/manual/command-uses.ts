@@ -24,7 +24,7 @@ export function usesInPage(page: string): CommandUse[] {
   return [...usesOf('line', scripts), ...usesOf('mention', spans)];
 }
 
-/** Returns each command, option and example in `docs/reference/commands.md`. */
+/** Returns each command, option and example in a record of the help. */
 export function usesInReference(page: string): CommandUse[] {
   const [shared = '', ...sections] = page.split(/^#+ meerkat /m);
   const connection = flagsIn(/^Connection:(\n .*)+/m.exec(shared)?.[0] ?? '');

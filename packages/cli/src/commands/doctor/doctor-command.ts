@@ -6,7 +6,7 @@ import type { DoctorOptions } from './run-doctor.ts';
 
 const help = `
 Changes nothing. The checks of disks, data and backups need a member on this machine.
-Exit status: 0 no findings, 1 warnings, 2 act now. See docs/reference/log-messages.md#the-doctor.
+Exit status: 0 no findings, 1 warnings, 2 act now. See docs/guides/monitoring.md#the-doctor.
 If the server.N lines have no client addresses, list all members in --server, in the order of their ids.
 
 Examples:

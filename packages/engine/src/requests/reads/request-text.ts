@@ -29,7 +29,8 @@ export function describeRequest(
 export function watchesFullText({ watches }: ReplicaState, { slot }: ClientConnection): string {
   return (
     `the client has ${watches.watchCountOf(slot)} of ${watches.watchCount} watches, ` +
-    `whose paths take ${watches.pathBytes} bytes`
+    `whose paths take ${watches.pathBytes} bytes. Restart a client that leaks watches, ` +
+    'or raise maxWatchesPerCnxn, maxWatches or the memory'
   );
 }
 

@@ -20,6 +20,7 @@
  * | `historyIdDamaged` | the files of a member have a `historyId`, but none that can be read |
  * | `filesOfMember` | a standalone server has the files of a member of an ensemble |
  * | `formatUnknown` | a later release has written a file in a format of its own |
+ * | `foundingRefused` | the server is empty, and its store has a backup or cannot be read |
  * | `truncateImpossible` | the log cannot be cut after the requested transaction |
  */
 export type StorageErrorKind =

@@ -29,9 +29,12 @@ export async function migrateRecord(admin: Admin): Promise<void> {
       for (const move of moves) if (move.status === 'rejected') throw move.reason;
     });
   } catch (error) {
-    admin.log.warn(`Cannot make ${recordPath} readable for all clients. The server tries again`, {
-      reason: errorText(error),
-    });
+    admin.log.warn(
+      `Cannot make ${recordPath} readable for all clients. The server tries again. Until then, a walk of the whole tree must skip that znode`,
+      {
+        reason: errorText(error),
+      },
+    );
     await delay(adminLimits.recordRetryMs);
   }
 }

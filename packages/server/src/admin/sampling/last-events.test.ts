@@ -33,7 +33,7 @@ test('the fate of the connections belongs to the loss of the leader that has cau
   const losses = last.list.filter(({ kind }) => kind === 'leaderLost').reverse();
   assert.deepEqual(losses[0]?.reason, {
     code: 'quorumLost',
-    text: 'this leader lost its quorum: too few followers are in sync',
+    text: 'this leader lost its quorum: too few followers are in sync. Check the network, and the other members',
   });
   assert.deepEqual(
     losses.map((event) => eventText(event, { members: [] }, 'en')),

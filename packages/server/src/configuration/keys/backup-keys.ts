@@ -42,7 +42,7 @@ export const backupKeys: readonly ConfigurationKey[] = [
     'backup.drillInterval',
     orWord('never', duration('1s', '365d')),
     '1d',
-    'time between two [restore tests](../guides/backup.md#restore-tests-and-pruning), which begin a few uploads after they are due; with `never`, this member runs no restore test and no prune; only in Meerkat',
+    'time between two [restore tests](../guides/backup.md#restore-tests-and-pruning); with `never`, this member also does not prune; only in Meerkat',
     'server.backup.drillIntervalMs',
   ),
   supported(

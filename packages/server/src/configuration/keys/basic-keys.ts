@@ -32,7 +32,7 @@ export const basicKeys: readonly ConfigurationKey[] = [
     'dataLogDir',
     path,
     null,
-    'directory for transaction logs; the default is `dataDir`, for which any other path to that directory also stands',
+    'directory for transaction logs; the default is `dataDir`',
     'dataLogDir',
   ),
   supported(
@@ -54,7 +54,7 @@ export const basicKeys: readonly ConfigurationKey[] = [
     'clientPortAddress',
     listeningHost,
     null,
-    'address on which the server listens for clients, IPv6 with or without brackets; the default is all addresses',
+    'address for clients; the default is all addresses',
     'clientPortAddress',
   ),
   supported(
@@ -94,7 +94,7 @@ export const basicKeys: readonly ConfigurationKey[] = [
     'maxClientCnxns',
     atLeast(0, integer({ unit: 'connections' })),
     '60',
-    'maximum number of connections from one address; 0 means no limit, and is the default of `meerkat server <port> <dataDir>`',
+    'maximum connections from one address; 0 means no limit, the default without a `zoo.cfg`',
     'server.listener.maxClientCnxns',
   ),
   supported(
@@ -108,7 +108,7 @@ export const basicKeys: readonly ConfigurationKey[] = [
     'nio.sessionlessCnxnTimeout',
     orDefault(decodedInteger({ min: 1, unit: 'ms' })),
     '10000',
-    'a connection is closed if the handshake is not complete after this time',
+    'time limit for the handshake of a client',
     'server.listener.handshakeTimeoutMs',
   ),
   supported(

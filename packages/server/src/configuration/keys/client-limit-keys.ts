@@ -56,7 +56,7 @@ export const clientLimitKeys: readonly ConfigurationKey[] = [
     'memoryLimit',
     memoryLimit,
     'auto',
-    'memory from which the [quota of the data](limits.md#when-memory-gets-short) and the shares of clients follow, in MiB or GiB; `auto` for the limit of its container, service or machine. Only in Meerkat',
+    'memory from which the [memory quota](limits.md#when-memory-gets-short) and the shares of clients follow, in MiB or GiB; `auto` for the limit of its container, service or machine. Only in Meerkat',
     'server.memoryLimitBytes',
   ),
   supported(

@@ -108,7 +108,7 @@ export const requestKeys: readonly ConfigurationKey[] = [
     'enforceQuota',
     lenientBoolean,
     'false',
-    'refuses writes that exceed a hard quota',
+    'refuses writes that exceed a hard znode quota',
     'server.replica.enforceQuota',
   ),
   supported(

@@ -31,7 +31,7 @@ function compare(members: readonly SurveyedMember[]): Finding {
   );
   const at = `at ${formatZxid(zxid)}`;
   if (odd.length === 0) return ok(`${namesOf(members)} have the same digest ${at}`);
-  const page = 'docs/reference/log-messages.md#a-member-has-another-tree';
+  const page = 'docs/guides/monitoring.md#a-member-has-another-tree';
   if (odd.length === members.length) {
     return critical(
       `the trees of ${namesOf(odd)} differ ${at}, without a majority`,

@@ -111,7 +111,7 @@ function* recoveryProblems(
   else if (digestMismatches > 0) {
     yield warning(
       `the tree differed from the digests of ${counted(digestMismatches, 'transaction')}, but a server would start with it`,
-      'Compare it with another member or a backup: docs/reference/log-messages.md#a-member-has-another-tree.',
+      'Compare it with another member or a backup: docs/guides/monitoring.md#a-member-has-another-tree.',
     );
   }
 }

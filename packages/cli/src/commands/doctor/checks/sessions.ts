@@ -15,7 +15,7 @@ export function checkSessions(
   connection: OptionValues = {},
 ): Finding[] {
   if (typeof expiries === 'string')
-    return [skipped(expiries, 'See docs/reference/log-messages.md#access.')];
+    return [skipped(expiries, 'See docs/guides/monitoring.md#the-doctor.')];
   let rest = expiries.filter(({ endedAtMs }) => nowMs - endedAtMs <= thresholds.expiriesPeriodMs);
   const findings = causes.flatMap(({ matches, text, remedy }) => {
     const ids = new Set(rest.filter(matches).map(({ id }) => id));
@@ -24,7 +24,7 @@ export function checkSessions(
     if (example === undefined) return [];
     return warning(
       `${counted(ids.size, 'session')} expired in the last hour ${text}`,
-      `${remedy} See \`${commandLine(['sessions', example], connection)}\` and docs/guides/troubleshooting.md#a-session-has-ended.`,
+      `${remedy} See \`${commandLine(['sessions', example], connection)}\` and docs/guides/monitoring.md#a-session-has-ended.`,
     );
   });
   return orOk(findings, 'no known expiry in the last hour');

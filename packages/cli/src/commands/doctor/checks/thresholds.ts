@@ -1,7 +1,4 @@
-/**
- * The values beyond which the doctor reports a problem. docs/reference/log-messages.md#the-doctor
- * has the main ones.
- */
+/** The values beyond which the doctor reports a problem. */
 export const thresholds = {
   syncMedianMs: 10,
   syncP99Ms: 100,
