@@ -50,12 +50,13 @@ export class WaitingConnections {
 
   /** Whether a request waits only for the next turn. */
   get isBusy(): boolean {
-    return (this.ready.size > 0 && !this.readyAllowance.isSpent) || this.#nextKey() !== undefined;
+    if (this.ready.size > 0 && !this.readyAllowance.isSpent) return true;
+    return this.#nextKey() !== undefined || (this.exempt.size > 0 && this.#hasExemptWork);
   }
 
-  /** Whether a request may wait for an allowance, which no event announces. */
-  get awaitsAllowance(): boolean {
-    return this.readyAllowance.isLimited && this.ready.size + this.#long.size > 0;
+  /** Whether a connection has a long request, and its reply has no room. */
+  lacksRoom(connection: ClientConnection): boolean {
+    return this.hasLong(connection) && !this.#unsent.hasRoomAt(connection.address);
   }
 
   /** Adds a connection whose next request is long. */
@@ -101,6 +102,11 @@ export class WaitingConnections {
       const connections = this.#long.get(key);
       if (connections?.delete(connection) && connections.size === 0) this.#long.delete(key);
     }
+  }
+
+  get #hasExemptWork(): boolean {
+    for (const connection of this.exempt) if (!this.lacksRoom(connection)) return true;
+    return false;
   }
 
   #nextKey(): string | undefined {

@@ -305,8 +305,9 @@ export class ClientIntake implements ReplySink, DispatchHost, OpeningHost, Reply
 
   /** Whether work is left for another turn, which should follow within a millisecond. */
   get hasMoreWork(): boolean {
-    if (this.isBusy || this.fairService.overQuotaCount > 0 || this.unsent.isCongested) return true;
-    return this.queues.awaitsAllowance || this.connections.hasWatchesOfClosed || this.#isRoundDue;
+    if (this.isBusy || this.fairService.overQuotaCount > 0) return true;
+    if (this.unsent.isCongested && !this.queues.longAllowance.isSpent) return true;
+    return this.connections.hasWatchesOfClosed || this.#isRoundDue;
   }
 
   /** Whether a connection waits until a client has read more. Flush again soon. */

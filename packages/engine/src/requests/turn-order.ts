@@ -67,7 +67,7 @@ export class TurnOrder {
     if (isHolding) return;
     this.#unblock();
     turn.renew();
-    if (queues.awaitsAllowance || queues.exempt.size > 0) this.#serveExempt();
+    if (queues.exempt.size > 0) this.#serveExempt();
     for (const connection of queues.ready) {
       if (queues.readyAllowance.isSpent) break;
       queues.ready.delete(connection);
@@ -98,6 +98,7 @@ export class TurnOrder {
     queues.longUnits = 0;
     queues.readyAllowance.grant(grantedUnits);
     queues.longAllowance.grant(grantedUnits);
+    if (queues.readyAllowance.isLimited) this.#findSilenced();
     if (!isHolding) this.#unblock();
   }
 
@@ -124,11 +125,10 @@ export class TurnOrder {
   }
 
   #serveExempt(): void {
-    const { clock, turn, queues, unsent } = this.#host;
-    if (queues.awaitsAllowance && clock.nowMs >= this.#searchMs) this.#findSilenced(clock.nowMs);
+    const { turn, queues } = this.#host;
     for (const connection of queues.exempt) {
+      if (queues.lacksRoom(connection)) continue;
       const isLong = queues.hasLong(connection);
-      if (isLong && !unsent.hasRoomAt(connection.address)) continue;
       queues.exempt.delete(connection);
       queues.removeLong(connection);
       if (isLong) this.#serveLong(connection);
@@ -137,8 +137,10 @@ export class TurnOrder {
     }
   }
 
-  #findSilenced(nowMs: number): void {
-    const { queues } = this.#host;
+  #findSilenced(): void {
+    const { queues, clock } = this.#host;
+    const nowMs = clock.monotonicMs();
+    if (nowMs < this.#searchMs) return;
     this.#searchMs = nowMs + allowanceLimits.searchMs;
     for (const connection of queues.rationed()) {
       const { stats, openedMs, sessionTimeoutMs } = connection;

@@ -377,7 +377,7 @@ export const serverLimits: ServerLimits = {
   tlsArrivals: {
     perThreadMax: 8,
     checkMs: 5,
-    pauseMsMax: 100,
+    pauseMsMax: 200,
     unreadBytesMax: 32 * 1024,
     requestUnitsPerStart: 48,
     startsPerSuccess: 4,
@@ -409,7 +409,7 @@ export const serverLimits: ServerLimits = {
   ioWindowBytes: 64 * 1024,
   ioCreditBytes: 32 * 1024,
   ioRecordBytesMin: 128,
-  ioBacklogBytesMax: 2 * 1024 * 1024,
+  ioBacklogBytesMax: 512 * 1024,
   ioLongRecordBytes: 8192,
   ioSliceMs: 1,
   ioReplySliceMs: 10,

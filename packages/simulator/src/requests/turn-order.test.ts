@@ -298,6 +298,8 @@ function serverWithCrowd(clientCount: number, limits: Partial<Limits> = {}) {
   server.replica.onTurnEnd();
   const earn = (units: number): number => {
     earned = units;
+    // As after the first bytes of an admitted client.
+    server.replica.onTurnEnd();
     server.advance(10);
     return clients.filter((client) => client.take().length > 0).length;
   };
