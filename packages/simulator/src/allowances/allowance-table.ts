@@ -237,6 +237,12 @@ export const allowanceTable: Readonly<Record<AllowanceId, Allowance>> = {
       'others until they disconnect.',
     pinned: 'pinned/availability',
   },
+  'new-session-password': {
+    reason:
+      'When the last member that runs ZooKeeper leaves, each client reconnects once, to get a ' +
+      'password that does not follow from its session id.',
+    pinned: 'pinned/availability',
+  },
   'small-observer-master-limit': {
     reason:
       'A burst of writes can exceed a small `observerMaster.sizeLimit`, which ends the link to ' +
@@ -304,6 +310,7 @@ export type AllowanceId =
   | 'hold-beside-zookeeper'
   | 'no-lease-beside-zookeeper'
   | 'full-request-throttle'
+  | 'new-session-password'
   | 'small-observer-master-limit'
   | 'zxids-exhausted'
   | 'claim-after-fault'

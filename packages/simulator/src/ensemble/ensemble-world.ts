@@ -99,6 +99,8 @@ export class EnsembleWorld extends MemberWorld implements CheckerHost {
   readonly #roleZxids = new Map<EnsembleMember, number>();
   /** The connections whose member has had no lease, because of a member that runs ZooKeeper. */
   readonly #unleased = new WeakSet<ServedConnection>();
+  /** The secret for session passwords that a member used when a connection reached it. */
+  readonly #firstSecrets = new WeakMap<ServedConnection, string | null | undefined>();
   readonly #membership: MembershipChecker;
   readonly #isolation: IsolationChecker;
   readonly #holds: HoldChecker;
@@ -473,7 +475,8 @@ export class EnsembleWorld extends MemberWorld implements CheckerHost {
     const locate = ({ host, port }: HostPort): HostPort => {
       return { host, port: this.members.find((each) => each.host === host)?.clientPort ?? port };
     };
-    const onConnectionLost = ({ name, serverHost }: ConnectionChecker): void => {
+    const onConnectionLost = (connection: ConnectionChecker): void => {
+      const { name, serverHost } = connection;
       // `request_throttle_max_requests` asks for one queue, in which a greedy client delays all.
       const { inProcess = 0 } =
         this.members.find(({ host }) => host === serverHost)?.replica?.intake ?? {};
@@ -484,6 +487,9 @@ export class EnsembleWorld extends MemberWorld implements CheckerHost {
       const isUsedUp = newestZxid % 2 ** 32 >= this.settings.epochTransactionsMax;
       const cause = isUsedUp && !isFull ? ': zxidsExhausted' : '';
       this.steadiness.onLost(`${name} is cut off${cause}`, this.nowMs(), () => {
+        const [first, secret] = [this.#firstSecrets.get(connection), this.#secretAt(serverHost)];
+        const hasOldPassword = first !== undefined && secret !== undefined && first !== secret;
+        if (hasOldPassword && this.allowances.allow('new-session-password')) return true;
         return isFull && this.allowances.allow('full-request-throttle');
       });
     };
@@ -491,11 +497,17 @@ export class EnsembleWorld extends MemberWorld implements CheckerHost {
     return new SimulatedClient(number, { ...ports, checkers: this, onConnectionLost });
   }
 
+  #secretAt(host: string): string | null | undefined {
+    return this.members.find((each) => each.host === host)?.replica?.state.passwords.secretInUse;
+  }
+
   #arrived(arrival: Arrival): void {
     const client = this.clients.find(({ host }) => host === arrival.from);
     const connection = client?.connection ?? null;
     const isServed = connection !== null && connection.stream === arrival.stream;
     if (isServed) this.expiries.onHeard(connection, this.nowMs());
+    if (isServed && !this.#firstSecrets.has(connection))
+      this.#firstSecrets.set(connection, this.#secretAt(arrival.to));
     if (isServed && this.#dependsOnJava(arrival.to)) this.#unleased.add(connection);
     const record = isServed && arrival.sentMs >= connection.establishedMs ? client?.record : null;
     this.#heard.arrived(arrival, this.nowMs(), record ?? null);

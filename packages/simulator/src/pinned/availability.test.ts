@@ -98,3 +98,16 @@ pin('zxids-exhausted', 'the last zxid of an epoch', (withheld) => {
   client.submit(Array.from({ length: 60 }, (_, i) => create(`/${i}`)));
   cluster.advanceTicks(2);
 });
+
+pin('new-session-password', 'a client that outlasts the last Java member', (withheld) => {
+  const cluster = started({ withheld, javaIds: [1] });
+  const replaced = cluster.member(1);
+  const client = cluster.client(1, cluster.member(2), 20_000);
+  const { connection } = client;
+  cluster.crash([replaced], 'kill');
+  cluster.advanceTicks(2);
+  becomeSteady(cluster);
+  replaced.java = null;
+  cluster.world.start(replaced);
+  cluster.until(() => client.connection !== connection);
+});
