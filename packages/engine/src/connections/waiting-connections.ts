@@ -105,6 +105,7 @@ export class WaitingConnections {
   }
 
   get #hasExemptWork(): boolean {
+    if (this.#unsent.isFull && this.ready.size === 0) return false;
     for (const connection of this.exempt) if (!this.lacksRoom(connection)) return true;
     return false;
   }

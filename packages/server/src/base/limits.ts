@@ -43,6 +43,8 @@ export interface ServerLimits {
     /** Handshakes come first while one of so many succeeds, and for so many failures in a row. */
     readonly startsPerSuccess: number;
     readonly failuresMax: number;
+    /** Number of waiting clients from which V8 optimizes no code until all have passed. */
+    readonly crowdMin: number;
   };
   /** Steps of started TLS handshakes after which a new one starts, even if more steps wait. */
   readonly tlsStepsPerStartMax: number;
@@ -108,6 +110,8 @@ export interface ServerLimits {
   readonly ioLongRecordBytes: number;
   /** Time per turn of the engine's thread for the records of one I/O thread, ms. */
   readonly ioSliceMs: number;
+  /** Number of records that a thread reads in a slice, however long that takes. */
+  readonly ioSliceRecordsMin: number;
   /** Time per turn of an I/O thread for the replies to its clients, ms. */
   readonly ioReplySliceMs: number;
   /**
@@ -382,6 +386,7 @@ export const serverLimits: ServerLimits = {
     requestUnitsPerStart: 48,
     startsPerSuccess: 4,
     failuresMax: 64,
+    crowdMin: 64,
   },
   tlsStepsPerStartMax: 4,
   tlsLongTurnMs: 30,
@@ -412,6 +417,7 @@ export const serverLimits: ServerLimits = {
   ioBacklogBytesMax: 512 * 1024,
   ioLongRecordBytes: 8192,
   ioSliceMs: 1,
+  ioSliceRecordsMin: 256,
   ioReplySliceMs: 10,
   ioNiceness: 5,
   ioCheckMs: 1000,

@@ -13,6 +13,7 @@ import type { Log } from '../logging/log.ts';
 import { logRefusal } from '../logging/security-events.ts';
 import type { Arrival } from '../runtime/accept-sockets.ts';
 import { Fallbacks } from '../runtime/fallbacks.ts';
+import { pauseOptimizing } from '../runtime/v8-flags.ts';
 import { ArrivalQueue } from './arrival-queue.ts';
 import type { ClientConnection, ClientPeer } from './client-connection.ts';
 import type { ListenerCounters } from './listener-counters.ts';
@@ -92,6 +93,7 @@ export class ClientListener {
       () => tls?.hasRoom ?? true,
       ({ arrival, portKind, acceptedMs }) => this.#open(arrival, portKind, acceptedMs),
     );
+    this.tlsArrivals.onCrowd = pauseOptimizing;
     const socketFor = (kind: PortKind): ListeningSocket =>
       new ListeningSocket(config, clock, log, {
         onArrival: (arrival) => this.#onArrival(arrival, kind),

@@ -109,3 +109,19 @@ test('a port that closes takes only its own clients with it', () => {
   queue.clear('secureClient');
   assert.deepEqual(makeRoom(9), ['close a', 'b']);
 });
+
+test('a crowd is reported once, and ends with its last client or with the port', () => {
+  const { queue, add, makeRoom } = start();
+  const reports: boolean[] = [];
+  queue.onCrowd = (isWaiting) => reports.push(isWaiting);
+  const addCrowd = (): void => {
+    for (let count = 0; count <= serverLimits.tlsArrivals.crowdMin; count++) add('a');
+  };
+  addCrowd();
+  makeRoom(serverLimits.tlsArrivals.crowdMin);
+  assert.deepEqual(reports, [true]);
+  makeRoom(1);
+  addCrowd();
+  queue.clear();
+  assert.deepEqual(reports, [true, false, true, false]);
+});

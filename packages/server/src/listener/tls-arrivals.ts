@@ -15,6 +15,8 @@ import type { Arrival } from '../runtime/accept-sockets.ts';
  * only while enough of them succeed, so peers that TLS refuses cannot slow requests down.
  */
 export class TlsArrivals implements TimerListener {
+  /** Called when `crowdMin` clients wait, and when none is left. */
+  onCrowd: (isWaiting: boolean) => void = () => {};
   readonly #clock: Clock;
   readonly #hasRoom: () => boolean;
   readonly #open: (client: TlsArrival) => void;
@@ -24,6 +26,7 @@ export class TlsArrivals implements TimerListener {
   /** Number of handshakes that may still fail before requests come first again. */
   #failuresLeft = 0;
   #requestUnits = 0;
+  #hasCrowd = false;
 
   /** @param hasRoom see `TlsLayer` */
   constructor(clock: Clock, hasRoom: () => boolean, open: (client: TlsArrival) => void) {
@@ -48,7 +51,7 @@ export class TlsArrivals implements TimerListener {
   add(client: TlsArrival): void {
     if (this.size === 0) this.#passedMs = this.#clock.monotonicMs();
     this.#queue.add(client);
-    this.#checkLater();
+    this.#onResize();
   }
 
   /** A TLS client has completed its handshake, and has sent its first bytes. */
@@ -71,14 +74,14 @@ export class TlsArrivals implements TimerListener {
     this.#timer = 0;
     while (this.#hasRoom() || nowMs - this.#passedMs >= tlsArrivals.pauseMsMax) {
       const next = this.#queue.take(nowMs, closeIfEnded);
-      if (next === undefined) return;
+      if (next === undefined) break;
       this.#passedMs = nowMs;
       this.#failuresLeft = Math.max(0, this.#failuresLeft - 1);
       this.#requestUnits += tlsArrivals.requestUnitsPerStart;
       this.#open(next);
       if (this.#clock.monotonicMs() - nowMs >= serverLimits.arrivals.admitMs) break;
     }
-    this.#checkLater();
+    this.#onResize();
   }
 
   /** Closes the connections of a port, or of both. */
@@ -90,9 +93,13 @@ export class TlsArrivals implements TimerListener {
       return true;
     });
     for (const client of kept.sort((a, b) => a.acceptedMs - b.acceptedMs)) this.#queue.add(client);
+    this.#onResize();
   }
 
-  #checkLater(): void {
+  #onResize(): void {
+    const hasCrowd = this.size >= (this.#hasCrowd ? 1 : tlsArrivals.crowdMin);
+    if (hasCrowd !== this.#hasCrowd) this.onCrowd(hasCrowd);
+    this.#hasCrowd = hasCrowd;
     if (this.#timer === 0 && this.size > 0)
       this.#timer = this.#clock.startTimer(tlsArrivals.checkMs, this, 0);
   }

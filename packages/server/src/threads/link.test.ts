@@ -1,6 +1,7 @@
 import assert from 'node:assert/strict';
 import test from 'node:test';
 import { Worker } from 'node:worker_threads';
+import { serverLimits } from '../base/limits.ts';
 import { Link } from './link.ts';
 import { Kind } from './records.ts';
 import { Ring } from './ring.ts';
@@ -40,4 +41,23 @@ test('records and long messages return from another thread in order, through ful
     while (sent < 1000) sendNext();
   });
   assert.deepEqual([received, message], [total, last]);
+});
+
+test('a slice that a pause has used up still reads many records, but not all', () => {
+  const [forth, back] = [Ring.allocate(16_384), Ring.allocate(16_384)];
+  let received = 0;
+  const linkOver = (outgoing: SharedArrayBuffer, incoming: SharedArrayBuffer) =>
+    new Link({
+      outgoing,
+      incoming,
+      receiver: { onRecord: () => void received++, onMessage: () => {} },
+      sliceMs: 0,
+      wake: () => {},
+      afterBatch: (publish) => publish(),
+    });
+  const [writer, reader] = [linkOver(forth, back), linkOver(back, forth)];
+  for (let count = 0; count < 1000; count++) writer.send(Kind.credit, 1);
+  reader.onWake();
+  for (const link of [writer, reader]) link.close();
+  assert.equal(received, serverLimits.ioSliceRecordsMin);
 });

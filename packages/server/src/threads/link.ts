@@ -21,6 +21,7 @@ export class Link<Sent, Received> implements RecordReceiver, RecordSender {
   #isSleepScheduled = false;
   #isClosed = false;
   #sliceEndMs = 0;
+  #sliceRecords = 0;
 
   constructor(options: LinkOptions<Received>) {
     this.#options = options;
@@ -79,6 +80,7 @@ export class Link<Sent, Received> implements RecordReceiver, RecordSender {
       this.#scheduleWake();
     }
     this.#sliceEndMs = performance.now() + this.#options.sliceMs;
+    this.#sliceRecords = 0;
     this.#incoming.read(this, this.#isSliceOver);
     if (this.#incoming.takeWriterMark()) this.#options.wake();
     this.#scheduleSleep();
@@ -99,7 +101,11 @@ export class Link<Sent, Received> implements RecordReceiver, RecordSender {
     this.#backlog.clear();
   }
 
-  readonly #isSliceOver = (): boolean => this.#isClosed || performance.now() >= this.#sliceEndMs;
+  /** A throttled process is paused within most slices, which would then end after a few records. */
+  readonly #isSliceOver = (): boolean =>
+    this.#isClosed ||
+    (++this.#sliceRecords >= serverLimits.ioSliceRecordsMin &&
+      performance.now() >= this.#sliceEndMs);
 
   #scheduleWake(): void {
     if (this.#isWakeScheduled) return;
