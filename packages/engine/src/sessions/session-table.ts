@@ -40,6 +40,8 @@ export class SessionTable {
   /**
    * Sets the next session id: server id in the top byte, low 40 bits of the clock in the next five,
    * 0 in the last two (`SessionTrackerImpl.initializeNextSessionId`).
+   *
+   * @param clockMs the wall clock. Java's monotonic one can repeat after a reboot.
    */
   startIds(serverId: number, clockMs: number): void {
     const ms = Math.floor(clockMs);

@@ -215,7 +215,10 @@ const unitMs: Readonly<Record<string, number>> = {
   d: 86_400_000,
 };
 
-/** Reads hours, or a number with one of the units `ms`, `s`, `m`, `h`, `d`. The value is in ms. */
+/**
+ * Reads hours, or a number with one of the units `ms`, `s`, `m`, `h`, `d`. The value is in ms, and
+ * does not overflow above 596 hours as in ZooKeeper 3.10.
+ */
 export const hoursOrDuration: Reader<number> = {
   type: 'hours, or a unit: ms, s, m, h, d',
   read(interval) {
