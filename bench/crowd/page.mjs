@@ -32,9 +32,12 @@ const headlines = [
   },
   {
     title: '10,000, TLS',
-    name: 'large',
+    name: 'list',
     figureOf: secondsOf,
-    labels: ['The same with TLS', '同上，启用 TLS'],
+    labels: [
+      'Seconds until each has listed 1,000 children, with TLS',
+      '全部列出 1,000 个子节点所需的秒数，启用 TLS',
+    ],
   },
   {
     title: '10,000',
