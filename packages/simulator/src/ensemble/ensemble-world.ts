@@ -18,7 +18,6 @@ import type { Allowances } from '../allowances/allowances.ts';
 import { AgreedHistory, type KnownTransaction } from '../checkers/agreed-history.ts';
 import type { CheckerHost } from '../checkers/checker-host.ts';
 import { Configurations } from '../checkers/configurations.ts';
-import type { ConnectionChecker } from '../checkers/connection-checker.ts';
 import { DurabilityChecker } from '../checkers/durability-checker.ts';
 import { ExpiryChecker, type ServedConnection } from '../checkers/expiry-checker.ts';
 import { HeldHandshakes } from '../checkers/held-handshakes.ts';
@@ -53,6 +52,7 @@ import { MemberWorld } from '../members/member-world.ts';
 import { plainGzip } from '../members/plain-gzip.ts';
 import { patientLimitsOf } from '../members/rare-settings.ts';
 import { isKnownToAll, isLastKeeperForObserver } from './data-files.ts';
+import { LostConnections } from './lost-connections.ts';
 import { RecoveryChecker } from './recovery-checker.ts';
 
 /** An event of a member that faults can be aimed at. */
@@ -99,8 +99,7 @@ export class EnsembleWorld extends MemberWorld implements CheckerHost {
   readonly #roleZxids = new Map<EnsembleMember, number>();
   /** The connections whose member has had no lease, because of a member that runs ZooKeeper. */
   readonly #unleased = new WeakSet<ServedConnection>();
-  /** The secret for session passwords that a member used when a connection reached it. */
-  readonly #firstSecrets = new WeakMap<ServedConnection, string | null | undefined>();
+  readonly #lostConnections = new LostConnections(this);
   readonly #membership: MembershipChecker;
   readonly #isolation: IsolationChecker;
   readonly #holds: HoldChecker;
@@ -475,30 +474,9 @@ export class EnsembleWorld extends MemberWorld implements CheckerHost {
     const locate = ({ host, port }: HostPort): HostPort => {
       return { host, port: this.members.find((each) => each.host === host)?.clientPort ?? port };
     };
-    const onConnectionLost = (connection: ConnectionChecker): void => {
-      const { name, serverHost } = connection;
-      // `request_throttle_max_requests` asks for one queue, in which a greedy client delays all.
-      const { inProcess = 0 } =
-        this.members.find(({ host }) => host === serverHost)?.replica?.intake ?? {};
-      const { requestsInProcessMax } = this.settings;
-      const isFull = requestsInProcessMax > 0 && inProcess >= requestsInProcessMax;
-      // A leader closes its clients before it waits for Java followers, and steps down after that.
-      const newestZxid = this.leader?.replica?.log?.lastZxid ?? 0;
-      const isUsedUp = newestZxid % 2 ** 32 >= this.settings.epochTransactionsMax;
-      const cause = isUsedUp && !isFull ? ': zxidsExhausted' : '';
-      this.steadiness.onLost(`${name} is cut off${cause}`, this.nowMs(), () => {
-        const [first, secret] = [this.#firstSecrets.get(connection), this.#secretAt(serverHost)];
-        const hasOldPassword = first !== undefined && secret !== undefined && first !== secret;
-        if (hasOldPassword && this.allowances.allow('new-session-password')) return true;
-        return isFull && this.allowances.allow('full-request-throttle');
-      });
-    };
+    const onConnectionLost = this.#lostConnections.onLost;
     const ports = { clock, fabric, random, servers, locate };
     return new SimulatedClient(number, { ...ports, checkers: this, onConnectionLost });
-  }
-
-  #secretAt(host: string): string | null | undefined {
-    return this.members.find((each) => each.host === host)?.replica?.state.passwords.secretInUse;
   }
 
   #arrived(arrival: Arrival): void {
@@ -506,8 +484,7 @@ export class EnsembleWorld extends MemberWorld implements CheckerHost {
     const connection = client?.connection ?? null;
     const isServed = connection !== null && connection.stream === arrival.stream;
     if (isServed) this.expiries.onHeard(connection, this.nowMs());
-    if (isServed && !this.#firstSecrets.has(connection))
-      this.#firstSecrets.set(connection, this.#secretAt(arrival.to));
+    if (isServed) this.#lostConnections.onArrived(connection, arrival.to);
     if (isServed && this.#dependsOnJava(arrival.to)) this.#unleased.add(connection);
     const record = isServed && arrival.sentMs >= connection.establishedMs ? client?.record : null;
     this.#heard.arrived(arrival, this.nowMs(), record ?? null);
