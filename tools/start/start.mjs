@@ -10,6 +10,7 @@ import {
   buildCommandWhenNeeded,
   installWhenNeeded,
   isPlaygroundBuilt,
+  linkLibraries,
   root,
 } from '../shared/set-up.mjs';
 
@@ -27,6 +28,7 @@ if (major === 23 || (major === 22 && minor < 13)) {
 try {
   installWhenNeeded();
   buildCommandWhenNeeded();
+  linkLibraries();
 } catch (error) {
   console.error(error instanceof Error ? error.message : error);
   process.exit(1);
