@@ -23,7 +23,8 @@ export interface FolderFiles {
 
 /** Runs the operations in Node's thread pool. */
 export const backgroundFiles: FolderFiles = {
-  read: async (path) => (await promises.open(path)).createReadStream(),
+  // A `FileHandle` that its reader abandons would end the process when it is collected.
+  read: async (path) => fs.createReadStream(path, { fd: await promisify(fs.open)(path, 'r') }),
   async create(path, content) {
     const file = await promises.open(path, 'wx', 0o600);
     try {

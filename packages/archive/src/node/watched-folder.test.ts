@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
 import { execFileSync } from 'node:child_process';
-import { mkdtempSync, rmSync } from 'node:fs';
+import { constants, mkdtempSync, openSync, rmSync } from 'node:fs';
 import { writeFile } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
@@ -33,6 +33,9 @@ test('a folder fails while a call hangs, and works again afterwards', {
   await assert.rejects(store.remove('a'), silence);
   await writeFile(pipe, '');
   while ((await store.device()) === null) await nextTurn();
+  // Without a reader, the pipe cannot be opened for writing.
+  const flags = constants.O_WRONLY | constants.O_NONBLOCK;
+  assert.throws(() => openSync(pipe, flags), { code: 'ENXIO' });
   assert.equal(await store.putIfAbsent('a', [Uint8Array.of(7)]), true);
   assert.deepEqual([...(await collect((await store.get('a')) ?? [], 10))], [7]);
 });

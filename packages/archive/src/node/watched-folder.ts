@@ -25,7 +25,7 @@ export class WatchedFolder extends FolderStore {
   }
 
   override async get(key: string): Promise<Chunks | null> {
-    const content = await this.#watch(() => super.get(key));
+    const content = await this.#watch(() => super.get(key), close);
     return content && this.#watchEach(content);
   }
 
@@ -71,7 +71,11 @@ export class WatchedFolder extends FolderStore {
     }
   }
 
-  #watch<T>(call: (allow: Allow) => Promise<T>): Promise<T> {
+  /** @param discard receives the result of an overdue call */
+  #watch<T>(
+    call: (allow: Allow) => Promise<T>,
+    discard?: (result: T) => Promise<void>,
+  ): Promise<T> {
     if (this.#overdueCount > 0) return Promise.reject(this.#silenceError());
     return new Promise((resolve, reject) => {
       let timer: NodeJS.Timeout | undefined;
@@ -88,6 +92,10 @@ export class WatchedFolder extends FolderStore {
       };
       allow(this.#silenceMs);
       void call(allow)
+        .then(async (result) => {
+          if (isOverdue) await discard?.(result);
+          return result;
+        })
         .finally(() => {
           clearTimeout(timer);
           if (isOverdue) this.#overdueCount--;
@@ -100,6 +108,11 @@ export class WatchedFolder extends FolderStore {
     const advice = 'Check its mount, and the server of its file system.';
     return new StoreError(`use ${this.address}`, 'the folder does not answer', advice);
   }
+}
+
+/** Closes the file of an object. A generator that has not begun would not end its source. */
+async function close(content: Chunks | null): Promise<void> {
+  for await (const _ of content ?? []) break;
 }
 
 /** Sets the time that a call still has. Throws if the call is overdue already. */
