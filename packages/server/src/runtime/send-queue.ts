@@ -98,10 +98,16 @@ export class SendQueue {
       this.#flush(this.#socket.writable ? Math.min(flushBytes, this.#heldBytesMax) : Infinity);
       if (this.length > 0) this.#awaitSocket();
       else if (this.#end !== null) this.#end();
-      // Node reports a drain only after a write that it has buffered itself.
-      else if (this.#socket.writable && !this.#socket.writableNeedDrain) this.#socket.emit('drain');
+      else if (this.#socket.writable && this.#socket.writableLength > 0)
+        this.#socket.write(noBytes, this.#reportDrain);
+      else this.#reportDrain();
     });
   }
+
+  /** Node reports a drain only after a write that has reached its high-water mark. */
+  readonly #reportDrain = (): void => {
+    if (this.#socket.writable && !this.#socket.writableNeedDrain) this.#socket.emit('drain');
+  };
 }
 
 const { socketWritesMax, chunkBytesMin, chunkBytesMax, flushBytes } = serverLimits.sendQueue;
