@@ -369,9 +369,13 @@ export class EnsembleSimulation extends EnsembleWorld implements OracleHost, Aim
     });
   }
 
-  /** A leader stays through three quarters of `leaderTimeoutMs`, less jitter and drift. */
+  /**
+   * A leader stays through three quarters of `leaderTimeoutMs`, less jitter and drift. Two pauses
+   * count as one unless a round can be granted between them.
+   */
   #pauseBriefly(member: EnsembleMember | undefined, ms: number): void {
-    if (member === undefined || member.isPaused) return;
+    const roundTripsMs = 4 * this.settings.latencyMs[1];
+    if (member === undefined || member.wasPausedSince(this.nowMs() - roundTripsMs)) return;
     const timeoutMs =
       (member.role === 'leading' && member.config.ensemble?.leaderTimeoutMs) || Infinity;
     member.pause(Math.min(ms, 0.7 * timeoutMs - this.settings.latencyMs[1]));
