@@ -3,7 +3,7 @@ import { storedItemBytesMax } from '../base/limits.ts';
 import type { Disk } from '../base/ports.ts';
 import type { ReplicaConfig } from '../base/replica-config.ts';
 import type { Thresholds } from '../base/thresholds.ts';
-import type { Chain } from './chain/chain.ts';
+import { type Chain, chainEnd } from './chain/chain.ts';
 import {
   type DataDirectories,
   findInitializeMarkers,
@@ -168,10 +168,18 @@ class Recovery {
     }
     this.#state.reset();
     const hasLogs = this.#firstLogZxid() !== null;
-    if (this.#skipped.some((skipped) => skipped.zxid > 0) || (this.#skipped[0] && hasLogs)) {
-      throw this.#noSnapshot();
-    }
+    // Only the first start of a server may have left nothing but an unusable `snapshot.0`.
+    const hasHadData =
+      hasLogs || this.#hasLostFiles() || this.#skipped.some((skipped) => skipped.zxid > 0);
+    if (this.#skipped.length > 0 && hasHadData) throw this.#noSnapshot();
     return hasLogs ? this.#fromLogsAlone() : this.#nothing();
+  }
+
+  /** Whether the chain has transactions, and no operator has asked for an empty tree. */
+  #hasLostFiles(): boolean {
+    const { chain = null } = this.#options;
+    if (chain === null || chainEnd(chain) === 0) return false;
+    return findInitializeMarkers(this.#disk, this.#directories).length === 0;
   }
 
   /** Returns null when the snapshot cannot be used. */

@@ -592,3 +592,17 @@ test('a backup of a standalone server starts three members after one accept-loss
   decide(cluster, 3, 'accept');
   assertServed(cluster.start(), 'abef');
 });
+
+test('a damaged snapshot.0 is no first start if the other files are gone', () => {
+  for (const voters of [1, 3]) {
+    const cluster = stopped(voters);
+    cluster.markDamaged(...cluster.members);
+    for (const member of cluster.members) {
+      const [first = '', ...later] = snapshots(member);
+      removeLogs(member, 0, 1, 2);
+      for (const path of later) member.disk.remove(path);
+      member.disk.place(first, new Uint8Array(0));
+    }
+    assert.match(refusalOf(cluster), /None of the 1 snapshots can be used/);
+  }
+});
