@@ -100,7 +100,7 @@ async function measureRound(results, directory, { mix, depth }, settings) {
 async function runInTurn(runs, seconds) {
   for (const { server } of runs) server.signal('SIGSTOP');
   try {
-    for (const endMs = performance.now() + seconds * 1000; performance.now() < endMs; ) {
+    for (const endMs = performance.now() + seconds * 1000; performance.now() < endMs;) {
       for (const { server, totals } of runs) {
         server.signal('SIGCONT');
         await addSample(totals, -1, server);

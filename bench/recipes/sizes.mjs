@@ -134,7 +134,7 @@ async function measureTurns(zk, client, { recipe, size, path }) {
   while ((await zk.exists(path))?.numChildren !== size + 1) await sleep(20);
   // The last waiters still read their lists.
   let joinedUs = await client.step('time');
-  for (let beforeUs = -Infinity; joinedUs - beforeUs > 20_000; ) {
+  for (let beforeUs = -Infinity; joinedUs - beforeUs > 20_000;) {
     await sleep(300);
     [beforeUs, joinedUs] = [joinedUs, await client.step('time')];
   }

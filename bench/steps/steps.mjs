@@ -103,7 +103,7 @@ function longestMs(step) {
   });
   client.send(...request);
   let longest = 0;
-  for (const endMs = server.clock.monotonicMs() + 5000; server.clock.monotonicMs() < endMs; ) {
+  for (const endMs = server.clock.monotonicMs() + 5000; server.clock.monotonicMs() < endMs;) {
     const startMs = performance.now();
     server.clock.step();
     longest = Math.max(longest, performance.now() - startMs);

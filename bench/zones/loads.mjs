@@ -77,7 +77,7 @@ export function measureMisses({ zones, ensemble, seconds }) {
     await clients[0]?.create(path);
     await Promise.all(clients.map((zk) => zk.sync('/')));
     const counts = { reads: 0, misses: 0 };
-    for (const endMs = performance.now() + 1000 * seconds; performance.now() < endMs; ) {
+    for (const endMs = performance.now() + 1000 * seconds; performance.now() < endMs;) {
       for (const { writer, reader } of pairs) {
         const { version } = await writer.setData(path, 'told');
         sender.write('!');

@@ -41,7 +41,7 @@ test('the playground shows how five members replace their leader', async (t) => 
   // Each frame is a moment of the recording, so the speed of this machine has no effect.
   const slider = page.getByRole('slider');
   const endMs = Number(await slider.inputValue());
-  for (let timeMs = killMs + 1; timeMs <= endMs; ) {
+  for (let timeMs = killMs + 1; timeMs <= endMs;) {
     await slider.fill(String(timeMs));
     await slider.blur();
     await settled(page);

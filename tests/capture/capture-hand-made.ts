@@ -166,7 +166,7 @@ function exchange(port: number, sent: readonly Buffer[]): Promise<Exchange> {
     socket.once('error', reject);
     socket.once('close', () => {
       const frames: Buffer[] = [];
-      for (let at = 0; at + 4 <= received.length; ) {
+      for (let at = 0; at + 4 <= received.length;) {
         const end = at + 4 + received.readInt32BE(at);
         frames.push(received.subarray(at, end));
         at = end;

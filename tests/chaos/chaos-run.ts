@@ -223,7 +223,7 @@ export class ChaosRun {
     }
     // Sessions that were not closed may still expire: waits until all clients have received the
     // events of the last one.
-    for (let [before, heard] = [-1, await this.#ensemble.untilEqual()]; before !== heard; ) {
+    for (let [before, heard] = [-1, await this.#ensemble.untilEqual()]; before !== heard;) {
       before = heard;
       await Promise.all(this.#clients.map((client) => client.hearAll()));
       heard = await this.#ensemble.untilEqual();

@@ -92,7 +92,7 @@ function readLog(path: string): LogRecord[] {
     return [];
   }
   const records: LogRecord[] = [];
-  for (let at = fileHeaderBytes; at + recordHeadBytes + bodyBytesMin <= content.length; ) {
+  for (let at = fileHeaderBytes; at + recordHeadBytes + bodyBytesMin <= content.length;) {
     const length = content.readInt32BE(at + 8);
     const start = at + recordHeadBytes;
     const end = start + length;

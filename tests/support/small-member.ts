@@ -89,7 +89,7 @@ export async function untilRefused(
   leak: (n: number) => operations.Operation,
 ): Promise<number> {
   const refusals: number[] = [ErrorCode.apiError, ErrorCode.systemError];
-  for (let count = 0; count < 1e7; ) {
+  for (let count = 0; count < 1e7;) {
     const answers = await client.pipeline(Array.from({ length: batch }, () => leak(count++)));
     if (answers.some(({ err }) => refusals.includes(err))) return count;
   }

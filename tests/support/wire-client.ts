@@ -43,7 +43,7 @@ export class WireClient {
   /** Signs in with DIGEST-MD5. */
   async sasl(user: string, password: string): Promise<this> {
     const exchange = new DigestMd5Client(clientPortService, { username: user, password }, 'cnonce');
-    for (let step = exchange.step(new Uint8Array(0)); !step.isComplete; ) {
+    for (let step = exchange.step(new Uint8Array(0)); !step.isComplete;) {
       const { token } = step;
       const { body } = await this.call([OpCode.sasl, (writer) => writer.writeBuffer(token)]);
       step = exchange.step(body.readBuffer() ?? new Uint8Array(0));

@@ -30,7 +30,7 @@ export function checkPath(bytes: Uint8Array, start: number, end: number): number
   if (end - start === 1) return 0;
   if (bytes[end - 1] === slash) return faultAt(PathFault.trailingSlash, end - 1 - start);
   let nameStart = start + 1;
-  for (let at = nameStart; at < end; ) {
+  for (let at = nameStart; at < end;) {
     const byte = bytes[at] as number;
     const kind = kinds[byte] as number;
     if (kind === 0) {

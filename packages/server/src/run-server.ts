@@ -88,7 +88,7 @@ export async function runServer(
     allowCollections();
     const backups = new BackupCounters();
     const { launcher } = options;
-    for (let isStoreNew = false; ; ) {
+    for (let isStoreNew = false; ;) {
       const server = await startServer(config, log, backups, { launcher, isStoreNew });
       // After the start, because a changed flag invalidates the code cache of Node's modules.
       raiseHeapGrowth();

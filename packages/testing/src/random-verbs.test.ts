@@ -18,7 +18,7 @@ const pauseMs = 100;
 async function write(ensemble: TestEnsemble, signal: AbortSignal): Promise<string[]> {
   const acknowledged: string[] = [];
   const zk = await ensemble.client();
-  for (let number = 0; !signal.aborted; ) {
+  for (let number = 0; !signal.aborted;) {
     await new Promise<void>((resolve) => {
       ensemble.ports.clock.startTimer(pauseMs, resolve);
     });

@@ -117,7 +117,7 @@ export function javaTransactions(): Buffer[] {
 
 function bodiesOf(file: Buffer): Buffer[] {
   const bodies: Buffer[] = [];
-  for (let at = fileHeaderBytes + recordHeadBytes; at < file.length; ) {
+  for (let at = fileHeaderBytes + recordHeadBytes; at < file.length;) {
     const length = file.readInt32BE(at - 4);
     if (length === 0) break;
     bodies.push(file.subarray(at, at + length));

@@ -32,7 +32,7 @@ describe('events and changes', () => {
 
   async function changes(query: string): Promise<Change[]> {
     const all: Change[] = [];
-    for (let cursor = ''; ; ) {
+    for (let cursor = ''; ;) {
       const page = await api.get<ChangesPage>(`/changes?${query}${cursor}`);
       assert.ok(Check(ChangesPage, page));
       all.push(...page.changes);

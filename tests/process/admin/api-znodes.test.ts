@@ -118,7 +118,7 @@ describe('znodes over HTTP', () => {
   test('pages of children are sorted and complete, and follow changes', async () => {
     const names = await createChildren('/list', 25_000);
     const listed: string[] = [];
-    for (let next: string | null = ''; next !== null; ) {
+    for (let next: string | null = ''; next !== null;) {
       const page: ChildrenPage = await api.get(`/znodes/list?children&limit=10000&after=${next}`);
       listed.push(...page.children);
       next = page.next;

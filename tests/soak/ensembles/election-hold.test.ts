@@ -122,7 +122,7 @@ peerTest(
       const writers = await startWriters(t, { members: observers });
       // First the leader last, as the manual advises; then always the leader, if it is still due.
       for (const stopsLeader of [false, true]) {
-        for (let due = voters; due.length > 0; ) {
+        for (let due = voters; due.length > 0;) {
           const leader = await ensemble.leader();
           const voter = due.find((one) => (one === leader) === stopsLeader) ?? due[0];
           assert.ok(voter !== undefined);

@@ -80,7 +80,7 @@ export class LockstepClient {
     connection.send(...requests.map((request) => request.payload));
     const frames: CanonicalFrame[] = [];
     try {
-      for (let replies = 0; replies < requests.length; ) {
+      for (let replies = 0; replies < requests.length;) {
         const reply = await this.#next(session, requests[replies]?.type ?? 0);
         frames.push(reply);
         if ('xid' in reply) replies++;

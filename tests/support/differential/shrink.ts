@@ -29,7 +29,7 @@ export async function shrink(
   };
   await attempt(relatedSteps(found.steps));
   await attempt(best.steps.slice(-500));
-  for (let size = Math.ceil(best.steps.length / 2); size >= 1 && runs < runsMax; ) {
+  for (let size = Math.ceil(best.steps.length / 2); size >= 1 && runs < runsMax;) {
     let shorter = false;
     for (let start = 0; start < best.steps.length - 1; start += size) {
       const last = best.steps.slice(-1);

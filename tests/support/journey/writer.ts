@@ -69,7 +69,7 @@ async function open(): Promise<ZooKeeper> {
 }
 
 async function write(): Promise<void> {
-  for (let sinceMs = performance.now(), isDone = true; !isPaused || !isDone; ) {
+  for (let sinceMs = performance.now(), isDone = true; !isPaused || !isDone;) {
     if (zk.state.status === 'expired') zk = await open();
     const name = `${attempts++}`;
     // A write that fails has an unknown outcome, and is not counted.

@@ -50,7 +50,7 @@ export class AuthorCollector {
   ): Promise<number> {
     const { disk, id } = this.#member;
     let offset = fromOffset;
-    for (const sizeBytes = disk.sizeBytes(path); offset < sizeBytes; ) {
+    for (const sizeBytes = disk.sizeBytes(path); offset < sizeBytes;) {
       const length = Math.min(sizeBytes - offset, backupLimits.segmentBytesMax);
       const bytes = disk.readRange(path, offset, length);
       const lines = linesThrough(bytes, storedZxid);

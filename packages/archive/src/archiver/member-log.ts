@@ -71,7 +71,7 @@ export class MemberLog {
       return 'gap';
     }
     this.#writer ??= new JuteWriter(backupLimits.segmentBytesMax + backupLimits.chunkBytes);
-    for (let position = after; ; ) {
+    for (let position = after; ;) {
       const builder = new SegmentBuilder(position.zxid, this.#writer);
       const end = this.walk(position, progress, (reader) => {
         builder.add(reader);

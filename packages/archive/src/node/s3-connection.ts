@@ -19,7 +19,7 @@ export class S3Connection {
   /** @throws CredentialsError, or an error of the SDK */
   async send<T>(request: (client: S3Client) => Promise<T>): Promise<T> {
     // One correction is for the region, and one for the style.
-    for (let corrections = 2, renewals = 1; ; ) {
+    for (let corrections = 2, renewals = 1; ;) {
       const [client, used] = [this.#client, this.#settings];
       // They are cached. Within the request, a refusal by STS would look like one by S3.
       await client.config.credentials().catch((cause: unknown) => {

@@ -117,7 +117,7 @@ function keepSubtree(tree: Tree, path: string, zxid: Zxid): void {
     );
   }
   for (let kept = top; kept !== rootNode; kept = znodes.parentOf(kept)) {
-    for (let next = znodes.firstChild(znodes.parentOf(kept)); next !== noNode; ) {
+    for (let next = znodes.firstChild(znodes.parentOf(kept)); next !== noNode;) {
       const sibling = next;
       next = znodes.nextSibling(sibling);
       if (sibling === kept || sibling === system) continue;

@@ -14,8 +14,7 @@ export interface ScriptedRequest {
 
 /** The reply of a scripted server: an error code and a record, or closing the connection. */
 export type ScriptedReply =
-  | { readonly err: number; readonly record?: (writer: JuteWriter) => void }
-  | 'close';
+  { readonly err: number; readonly record?: (writer: JuteWriter) => void } | 'close';
 
 /** A server that implements enough of the protocol for a load, with replies chosen by the test. */
 export class ScriptedServer {

@@ -8,8 +8,7 @@ import type { ClientPorts, KerberosCredential, Random, SaslMechanism } from '../
 
 /** A user and its password for DIGEST-MD5, or Kerberos credentials for GSSAPI. */
 export type SaslCredential =
-  | (DigestCredential & { readonly mechanism?: 'DIGEST-MD5' })
-  | KerberosCredential;
+  (DigestCredential & { readonly mechanism?: 'DIGEST-MD5' }) | KerberosCredential;
 
 /** Creates the mechanism for one connection to `host`. */
 export function createMechanism(

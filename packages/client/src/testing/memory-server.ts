@@ -288,7 +288,7 @@ class EngineStream extends FakeStream {
     // Not recorded, since tests of recipes may run for a long time.
     const frames = Buffer.from(bytes);
     setImmediate(() => {
-      for (let at = 0; at < frames.length && !this.connection.isClosed; ) {
+      for (let at = 0; at < frames.length && !this.connection.isClosed;) {
         const end = at + 4 + frames.readInt32BE(at);
         this.#host.receive(this, frames.subarray(at, end));
         at = end;

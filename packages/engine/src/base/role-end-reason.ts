@@ -110,8 +110,7 @@ export interface ListenFailure {
 
 /** Why the process of a member must exit. `cause` is the message of a DiskError or StorageError. */
 export type MemberFailure =
-  | ListenFailure
-  | { readonly code: 'storageFailed'; readonly cause: string };
+  ListenFailure | { readonly code: 'storageFailed'; readonly cause: string };
 
 /** Returns the leader whose silence has ended a role; null if the reason is another one. */
 export function silentLeaderOf(reason: RoleEndReason | null): number | null {

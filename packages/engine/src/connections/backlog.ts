@@ -35,7 +35,7 @@ export class Backlog {
     }
     const { bytes } = this;
     if (end - start > bufferBytesMin) bytes.set(added.subarray(start, end), this.end);
-    else for (let at = start, to = this.end; at < end; ) bytes[to++] = added[at++] as number;
+    else for (let at = start, to = this.end; at < end;) bytes[to++] = added[at++] as number;
     this.end += end - start;
   }
 
@@ -71,7 +71,7 @@ export class Backlog {
 
   /** Returns the offset of the first ping, or -1. Stops at a frame without a header. */
   #findPing(): number {
-    for (let at = this.start; at + pingBytes <= this.end; ) {
+    for (let at = this.start; at + pingBytes <= this.end;) {
       if (isPing(this.bytes, at, at + pingBytes)) return at;
       const length = reader.reset(this.bytes, at, this.end).readInt();
       if (length < requestHeaderBytes) break;

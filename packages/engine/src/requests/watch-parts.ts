@@ -93,7 +93,7 @@ function partsOf(
     if (list === 3 && reader.remaining <= replayBytesMax) {
       return [...parts, withPersistentLists(begin(type), reader)];
     }
-    for (let left = reader.readVectorCount(4); left > 0; ) {
+    for (let left = reader.readVectorCount(4); left > 0;) {
       const start = reader.position;
       let count = 0;
       for (; left > 0 && reader.position - start < partBytes; left--, count++) {

@@ -110,7 +110,7 @@ function loadNewest(
 
 /** Yields a reader at each record with a correct checksum, also behind unreadable bytes. */
 function* soundRecords(disk: Disk, path: string): Generator<LogFileReader> {
-  for (let from = null; ; ) {
+  for (let from = null; ;) {
     const reader: LogFileReader = new LogFileReader(disk, path, from);
     try {
       while (reader.next()) yield reader;

@@ -17,7 +17,7 @@ function example(): { tree: Tree; records: Map<string, Uint8Array> } {
   addChildren('', 4);
   const records = new Map<string, Uint8Array>();
   const writer = new JuteWriter();
-  for (const cursor = tree.walks.openCursor(); cursor.writeNext(writer.clear()); ) {
+  for (const cursor = tree.walks.openCursor(); cursor.writeNext(writer.clear());) {
     records.set(new JuteReader(writer.bytes).readString(), writer.toBytes());
   }
   return { tree, records };

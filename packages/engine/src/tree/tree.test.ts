@@ -194,7 +194,7 @@ test('a walk over containers and TTL znodes continues after any deletions', () =
     [10, 10],
   ] as const) {
     const found: string[] = [];
-    for (let isOver = false; !isOver; ) {
+    for (let isOver = false; !isOver;) {
       const next = tree.expiring.findExpired(9999, 1, max, stepsMax);
       assert.ok(next.paths.length <= Math.min(max, 2 * stepsMax));
       found.push(...next.paths);

@@ -33,9 +33,7 @@ export interface BrokenPromise {
 
 /** A message of the worker that runs a seed: its progress, then the run or an error. */
 export type SeedReply =
-  | { readonly simulatedMs: number }
-  | { readonly run: SeedRun }
-  | { readonly error: string };
+  { readonly simulatedMs: number } | { readonly run: SeedRun } | { readonly error: string };
 
 /** The name of the script that can run a seed, without its extension. */
 export function workerNameOf({ fault, recipe }: Omit<SeedOptions, 'seed'>): string {

@@ -51,7 +51,7 @@ export function utf8SequenceBytes(bytes: Uint8Array, at: number, end: number): n
 function decodeMalformed(bytes: Uint8Array, start: number, end: number): string {
   let text = '';
   let wellFormedFrom = start;
-  for (let at = start; at < end; ) {
+  for (let at = start; at < end;) {
     const length = utf8SequenceBytes(bytes, at, end);
     if (length > 0) {
       at += length;

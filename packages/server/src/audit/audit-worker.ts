@@ -51,7 +51,7 @@ function markRemoval(): void {
 }
 
 function writeAll(lines: Uint8Array): void {
-  for (let at = 0; at < lines.length; ) at += persistently(() => file.write(lines.subarray(at)));
+  for (let at = 0; at < lines.length;) at += persistently(() => file.write(lines.subarray(at)));
 }
 
 /** Tries until it succeeds. Meanwhile records wait, and `audit.overflow` limits them. */

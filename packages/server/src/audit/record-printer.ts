@@ -43,7 +43,7 @@ export class RecordPrinter {
     const view = new DataView(records.buffer, records.byteOffset, records.length);
     this.#bytes = records;
     this.#view = view;
-    for (let at = 0; at < records.length; ) {
+    for (let at = 0; at < records.length;) {
       const type = view.getInt32(at + AuditField.type);
       let end = this.#endOf(at);
       if (type === AuditType.origin) this.#readOrigin(at, end);

@@ -20,7 +20,7 @@ function open(t: TestContext, path = join(temporaryDirectory(t), 'audit', 'log')
   const directory = dirname(path);
   const write = (text: string): void => {
     file.follow();
-    for (let at = 0; at < text.length; ) at += file.write(Buffer.from(text.slice(at)));
+    for (let at = 0; at < text.length;) at += file.write(Buffer.from(text.slice(at)));
   };
   const files = () =>
     Object.fromEntries(

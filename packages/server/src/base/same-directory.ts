@@ -34,7 +34,7 @@ function followLinks(path: string): string {
     names.unshift(...next.slice(root.length).split(sep));
   };
   enter(path);
-  for (let links = 0; names.length > 0; ) {
+  for (let links = 0; names.length > 0;) {
     const next = join(at, names.shift() ?? '');
     const target = links < linksMax ? orNull(() => readlinkSync(next)) : null;
     if (target === null) at = next;

@@ -80,7 +80,7 @@ export class ArrivalQueue {
   #insert(waiting: Waiting): void {
     const ranked = this.#ranked;
     let low = 0;
-    for (let high = ranked.length; low < high; ) {
+    for (let high = ranked.length; low < high;) {
       const middle = (low + high) >> 1;
       if ((ranked[middle] as Waiting).dueMs <= waiting.dueMs) low = middle + 1;
       else high = middle;

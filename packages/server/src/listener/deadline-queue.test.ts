@@ -26,7 +26,7 @@ class TestClock {
 
   /** Advances the time in steps of `stepMs`, after each of which the timer can fire. */
   advance(ms: number, stepMs = 1): void {
-    for (const untilMs = this.nowMs + ms; this.nowMs < untilMs; ) {
+    for (const untilMs = this.nowMs + ms; this.nowMs < untilMs;) {
       this.nowMs += stepMs;
       const listener = this.#listener;
       if (listener === null || this.nowMs < this.#dueMs) continue;

@@ -49,7 +49,7 @@ export class LogOutput {
     const beganMs = performance.now();
     // If the current write hangs, another one would hang, too.
     if (this.#inFlight !== null && beganMs - this.#inFlightSinceMs > flushMs) return;
-    for (let bytes = this.#takeBuffered(); bytes.length > 0; ) {
+    for (let bytes = this.#takeBuffered(); bytes.length > 0;) {
       try {
         bytes = this.#restOf(bytes, writeSync(fd, bytes));
         if (bytes.length > 0) continue;

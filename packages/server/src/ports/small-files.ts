@@ -50,7 +50,7 @@ async function write(
 ): Promise<void> {
   const handle = await open(path, flags, fileModes.file);
   try {
-    for (let at = offset; at < bytes.length; ) {
+    for (let at = offset; at < bytes.length;) {
       at += (await handle.write(bytes, at, bytes.length - at, at)).bytesWritten;
     }
     await handle.sync();

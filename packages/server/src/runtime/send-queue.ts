@@ -46,7 +46,7 @@ export class SendQueue {
       if (isIdle || bytes.length === 0 || (isDense && fits && !isCopied)) return false;
       this.#awaitSocket();
     }
-    for (let at = 0; at < bytes.length; ) {
+    for (let at = 0; at < bytes.length;) {
       if (this.#freeBytes === 0) this.#addChunk(bytes.length - at);
       const last = this.#chunks.at(-1) as Buffer;
       const copied = bytes.copy(last, last.length - this.#freeBytes, at);
@@ -72,7 +72,7 @@ export class SendQueue {
    * while it is busy, because it would keep their chunk.
    */
   #flush(bytesMax: number): void {
-    for (let left = bytesMax; left > 0 && this.length > 0; ) {
+    for (let left = bytesMax; left > 0 && this.length > 0;) {
       const chunk = this.#chunks.shift() as Buffer;
       const bytes = chunk.subarray(0, this.length);
       left -= bytes.length;

@@ -84,7 +84,7 @@ export class Ring {
    */
   read(receiver: RecordReceiver, mustStop?: () => boolean): void {
     const tail = Atomics.load(this.#control, Control.tail);
-    for (let head = this.readPosition; head !== tail; ) {
+    for (let head = this.readPosition; head !== tail;) {
       const word = (head & this.#mask) >> 2;
       const stream = this.#words[word] as number;
       const kindAndLength = this.#words[word + 1] as number;

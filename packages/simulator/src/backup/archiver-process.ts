@@ -50,7 +50,7 @@ export class ArchiverProcess {
     const host = this.#host;
     await host.sleep(host.archiveRandom.below(3 * host.intervalMs));
     const archiver = this.#newArchiver();
-    for (let noted = ''; ; ) {
+    for (let noted = ''; ;) {
       this.#damage();
       this.#lastStatus = await archiver.runRound();
       const text = describe(this.#lastStatus);

@@ -165,7 +165,7 @@ function forkedMember(member: ArchivedMember, fromZxid: number): ArchivedMember 
   function file(path: string) {
     const bytes = disk.readRange(path, 0, disk.sizeBytes(path)).slice();
     const view = new DataView(bytes.buffer);
-    for (const reader = segmentReader(bytes); reader.next(); ) {
+    for (const reader = segmentReader(bytes); reader.next();) {
       if (reader.zxid < fromZxid) continue;
       const start = reader.offset + recordHeadBytes;
       view.setInt32(start + cxidOffset, ~view.getInt32(start + cxidOffset));

@@ -71,7 +71,7 @@ export class DamagedLogs {
 
   #recordsOf(path: string): PlacedRecord[] {
     const records: PlacedRecord[] = [];
-    for (const reader = segmentReader(this.#member.disk.contentOf(path)); reader.next(); ) {
+    for (const reader = segmentReader(this.#member.disk.contentOf(path)); reader.next();) {
       const { zxid, offset: start } = reader;
       const body = reader.bytes.slice(reader.start, reader.end);
       records.push({ path, zxid, start, end: start + recordHeadBytes + body.length + 1, body });

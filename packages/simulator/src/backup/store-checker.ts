@@ -22,7 +22,7 @@ export class StoreChecker {
   onStored(key: string, bytes: Uint8Array): void {
     const folder = /^\d+\/logs\/\d+/.exec(key)?.[0];
     if (folder === undefined) return;
-    for (const reader = segmentReader(bytes); reader.next(); ) {
+    for (const reader = segmentReader(bytes); reader.next();) {
       const committed = this.#world.agreed.committed(reader.zxid);
       const record = reader.bytes.subarray(reader.start, reader.end);
       const isCommitted = committed !== undefined && isSameBytes(committed.bytes, record);
@@ -54,7 +54,7 @@ export class StoreChecker {
       let lastZxid = leadership.lastBefore(startZxid);
       const detail = () => `range ${chain.number} lacks the one after ${formatZxid(lastZxid)}`;
       for await (const { bytes } of chain.segments(startZxid)) {
-        for (const reader = segmentReader(bytes); reader.next(false); ) {
+        for (const reader = segmentReader(bytes); reader.next(false);) {
           if (reader.zxid <= startZxid) continue;
           demand(agreed.committed(reader.zxid)?.before === lastZxid, rule, detail);
           lastZxid = reader.zxid;

@@ -81,7 +81,7 @@ function anyBytes(
 function recordsOf(name: string, content: Uint8Array): Place[] {
   const places: Place[] = [];
   const view = new DataView(content.buffer, content.byteOffset, content.byteLength);
-  for (let start = fileHeaderBytes; start + recordHeadBytes < content.length; ) {
+  for (let start = fileHeaderBytes; start + recordHeadBytes < content.length;) {
     const length = view.getInt32(start + lengthInHead);
     const end = start + recordHeadBytes + length + 1;
     if (length <= 0 || end > content.length) break;

@@ -41,9 +41,4 @@ export type SilentEntry = Stamp & { readonly silent: true };
 
 /** A line of a recorded history. Lines with none of these keys are for people. */
 export type RecordedEntry =
-  | ConnectionEntry
-  | TransactionEntry
-  | ServesEntry
-  | RoleEntry
-  | CalmEntry
-  | SilentEntry;
+  ConnectionEntry | TransactionEntry | ServesEntry | RoleEntry | CalmEntry | SilentEntry;

@@ -54,7 +54,7 @@ export class FuzzRun {
   run(frameCount: number, onProgress: (frames: number) => void = () => {}): FuzzResult {
     const every = Math.max(1, Math.floor(frameCount / 20));
     const memoryBytes: number[] = [];
-    for (let next = every; this.#sent < frameCount; ) {
+    for (let next = every; this.#sent < frameCount;) {
       this.#act();
       if (this.#sent < next) continue;
       next += every;

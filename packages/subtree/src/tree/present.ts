@@ -36,7 +36,7 @@ export class Present {
     const advance = this.#beginPhase(unread.length);
     const unreadable = new Set<string>();
     let batch: string[] = [];
-    for (let at = 0; at < unread.length || batch.length > 0; ) {
+    for (let at = 0; at < unread.length || batch.length > 0;) {
       const start = at;
       for (; at < unread.length && batch.length < walkLimits.batchZnodesMax; at++) {
         const path = unread[at] as string;

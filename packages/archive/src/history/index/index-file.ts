@@ -84,7 +84,7 @@ export class IndexFile {
       );
       for (const block of new Set(wanted)) {
         const reader = this.#read(block);
-        for (let path = block.firstPath; reader.remaining > 0; ) {
+        for (let path = block.firstPath; reader.remaining > 0;) {
           path = readFrontCoded(reader, path);
           yield [path, readAscending(reader)];
         }

@@ -81,7 +81,7 @@ export class IndexedLog {
     const reader = new LogFileReader(this.#file, this.#log.path, { offset: start, record: 1 });
     const places = new Map<number, Range>();
     try {
-      for (let hasNext = reader.next(false); hasNext && reader.offset < end; ) {
+      for (let hasNext = reader.next(false); hasNext && reader.offset < end;) {
         const { zxid, offset } = reader;
         hasNext = reader.next(false);
         if (!places.has(zxid)) places.set(zxid, [offset, reader.offset]);

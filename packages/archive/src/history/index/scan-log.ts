@@ -25,7 +25,7 @@ export async function scanLog(
   const advance = beginPhase({ name: `Searching ${log.name}`, unit: 'transaction' });
   const reader = new LogFileReader(file, log.path);
   try {
-    for (let record = 0; reader.next(); ) {
+    for (let record = 0; reader.next();) {
       const { zxid } = reader;
       const run = runs.at(-1);
       if (run !== undefined && zxid <= run.lastZxid) continue;

@@ -75,7 +75,7 @@ class SupervisedBackup {
     const indexer = openIndexer(this.#member.folders);
     // The server reports by itself that it has no leader.
     while (!(await this.#isServing())) await delay(500);
-    for (let pauseMs = 0; ; ) {
+    for (let pauseMs = 0; ;) {
       const dueMs = performance.now() + intervalMs;
       try {
         this.#report((await this.#runRound()).problem);

@@ -65,7 +65,7 @@ class Comparison {
   /** Returns false when the input ends before the last level. */
   async #converse(): Promise<boolean> {
     const range = `Depth must be in range [0, ${this.#lastDepth}]`;
-    for (let depth = 0; depth <= this.#lastDepth; ) {
+    for (let depth = 0; depth <= this.#lastDepth;) {
       const input = await this.#terminal.ask(`Current depth is ${depth}\n${choices}`);
       if (input === undefined) return false;
       await this.#sayThresholds();

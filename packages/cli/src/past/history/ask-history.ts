@@ -91,7 +91,7 @@ async function pageOf(client: AdminClient, query: Query): Promise<Page> {
 }
 
 async function* changesFrom(first: Page, members: PastMembers, query: Query, isFull?: boolean) {
-  for (let page = first; ; ) {
+  for (let page = first; ;) {
     noteUnverified(page);
     for (const revision of page.revisions) yield described(revision, isFull);
     if (page.next !== null) {

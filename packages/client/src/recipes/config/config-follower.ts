@@ -130,7 +130,7 @@ export class ConfigFollower<K extends ConfigKeys> {
     const cache = this.#cache;
     await cache.begin(signal);
     let inexactRounds = 0;
-    for (let seen: Error | number = 0; ; ) {
+    for (let seen: Error | number = 0; ;) {
       await cache.condition.until(signal, () => (cache.failure ?? cache.rounds) !== seen);
       seen = cache.failure ?? cache.rounds;
       if (seen instanceof Error) {

@@ -51,7 +51,7 @@ export class LockQueue {
   /** The lock nodes that have to leave before the turn of `own`, the nearest first. */
   ahead(own: string, countMax: number): string[] {
     const names: string[] = [];
-    for (let place = this.#places.get(own); place !== undefined && names.length < countMax; ) {
+    for (let place = this.#places.get(own); place !== undefined && names.length < countMax;) {
       while (place.before?.isGone) place.before = place.before.before;
       place = place.before ?? undefined;
       if (place !== undefined) names.push(place.name);

@@ -38,7 +38,7 @@ export function decodeItems(bytes: Uint8Array | null, path: string): Uint8Array[
   const view = new DataView(bytes.buffer, bytes.byteOffset, bytes.length);
   if (view.getInt32(0) !== version) throw corruptItems(path, bytes, `version ${view.getInt32(0)}`);
   const items: Uint8Array[] = [];
-  for (let at = 4; ; ) {
+  for (let at = 4; ;) {
     const mark = bytes[at];
     if (mark === endMark) return items;
     if (mark !== itemMark || at + 5 > bytes.length)

@@ -81,7 +81,7 @@ const inEpoch = (epoch: number, counter: number): Zxid => makeZxid(epoch, counte
 /** Returns the transactions of a range, read in pieces of `maxBytes`. */
 function read(range: LogRange, maxBytes = 1000): number[] {
   const zxids: number[] = [];
-  for (let more = true; more; ) {
+  for (let more = true; more;) {
     let bytes = 0;
     more = range.next(maxBytes, (_bytes, start, end, zxid) => {
       assert.ok(bytes < maxBytes);

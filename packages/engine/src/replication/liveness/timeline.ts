@@ -23,7 +23,7 @@ export class Timeline {
   /** Returns when the number has exceeded `value`, up to a step early; `Infinity` if it has not. */
   passedMs(value: number): number {
     let low = 0;
-    for (let high = this.#steps.length; low < high; ) {
+    for (let high = this.#steps.length; low < high;) {
       const middle = (low + high) >> 1;
       if ((this.#steps[middle]?.value ?? 0) > value) high = middle;
       else low = middle + 1;

@@ -90,7 +90,7 @@ export class KeeperReadIndex {
     const { view } = this.#entries;
     const chain = key & (this.#chains.length - 1);
     let previous = -1;
-    for (let read = (this.#chains[chain] as number) - 1; read !== -1; ) {
+    for (let read = (this.#chains[chain] as number) - 1; read !== -1;) {
       const next = view.getInt32(read * entryBytes + Field.next);
       if (view.getInt32(read * entryBytes + Field.key) !== key) previous = read;
       else {

@@ -68,7 +68,7 @@ export class KeeperRead implements ListHost {
   decode(unitsMax: number): boolean {
     const index = this.#index;
     try {
-      for (const end = this.units + unitsMax; !index.isComplete && !this.isComplete; ) {
+      for (const end = this.units + unitsMax; !index.isComplete && !this.isComplete;) {
         if (this.units >= end) return false;
         this.units += index.decodeNext() / unitBytes;
       }
@@ -81,7 +81,7 @@ export class KeeperRead implements ListHost {
 
   /** Continues with the reads in their order, for about `unitsMax`. */
   run(unitsMax: number): void {
-    for (const end = this.units + unitsMax; !this.isComplete; ) {
+    for (const end = this.units + unitsMax; !this.isComplete;) {
       if (this.#rest === null && this.#begun === this.#index.count) return this.#complete();
       if (this.units >= end) return;
       if (this.#rest === null) this.#beginNext();

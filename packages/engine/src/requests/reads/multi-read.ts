@@ -60,7 +60,7 @@ export function multiRead(
 function contentSize(type: number, { bytes, view, length }: JuteWriter, start: number): number {
   if (type === OpCode.getData) return Math.max(0, view.getInt32(start));
   let size = 0;
-  for (let at = start + 4; at < length; ) {
+  for (let at = start + 4; at < length;) {
     const end = at + 4 + view.getInt32(at);
     size += 4;
     // Paths have no surrogates, so each first byte of a sequence is one unit.

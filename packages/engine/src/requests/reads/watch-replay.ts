@@ -112,7 +112,7 @@ export class WatchReplay implements WatchSink {
   }
 
   #addAncestors(bytes: Uint8Array, start: number, end: number): void {
-    for (let at = end; at > start && !this.#isOverLimit; ) {
+    for (let at = end; at > start && !this.#isOverLimit;) {
       at = endOfParent(bytes, start, at);
       const path = decodeUtf8(bytes, start, at) || '/';
       if (this.#ancestors.has(path)) return;

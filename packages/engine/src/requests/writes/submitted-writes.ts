@@ -85,7 +85,7 @@ export class SubmittedWrites {
     this.removeAnswered();
     const { bytes, view, length } = this.#buffer;
     const writes: SubmittedWrite[] = [];
-    for (let at = this.#head; at < length; ) {
+    for (let at = this.#head; at < length;) {
       const start = at + headerBytes;
       const end = start + view.getInt32(at + lengthOffset);
       writes.push({

@@ -196,7 +196,7 @@ export class PathIndex {
 
   /** Moves the entries of a chain of overflow buckets to the two halves of their bucket. */
   #splitOverflow(chain: number, from: number, to: number, bit: number): void {
-    for (let row = chain; row !== 0; ) {
+    for (let row = chain; row !== 0;) {
       const page = pageOf(this.#overflow, row);
       const header = page[startOf(row)] as number;
       for (let i = 1; i <= (header & countMask); i++) {

@@ -148,7 +148,7 @@ class ModelTable {
         modes.delete('standard');
         if (modes.size === 0) paths.delete(path);
       }
-      for (let above = path; above !== '/'; ) {
+      for (let above = path; above !== '/';) {
         above = parentOf(above);
         if (paths.get(above)?.has('recursive') === true) told.add(watcher);
       }

@@ -25,8 +25,7 @@ type Side = 'client' | 'kdc' | 'server';
 
 /** The server that a client expects: a principal, or a service on a host. */
 export type KerberosTarget =
-  | { readonly principal: string }
-  | { readonly service: string; readonly host: string };
+  { readonly principal: string } | { readonly service: string; readonly host: string };
 
 /** All principals of a keytab that have this service, on any host. */
 interface KerberosService {

@@ -9,8 +9,7 @@ import { JaasError, type JaasModule, parseJaas } from './parse-jaas.ts';
 
 /** The credentials with which a server checks clients. */
 export type ServerLogin =
-  | { readonly mechanism: 'DIGEST-MD5'; readonly users: ReadonlyMap<string, Secret> }
-  | KerberosLogin;
+  { readonly mechanism: 'DIGEST-MD5'; readonly users: ReadonlyMap<string, Secret> } | KerberosLogin;
 
 /** The credentials of a client. */
 export type ClientLogin =

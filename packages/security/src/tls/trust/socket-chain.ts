@@ -22,7 +22,7 @@ export function hasChainWithError(socket: TLSSocket): boolean {
 /**
  * The peer's certificate and its issuers. Node links them by name, without checking signatures.
  *
- * `getPeerX509Certificate` must not be used: in Node 20, it never frees the issuers that the peer
+ * `getPeerX509Certificate` must not be used: in Node 26, it never frees the issuers that the peer
  * has sent, and any peer can send 100 KB of them.
  */
 export function chainOf(socket: TLSSocket, withIssuers: boolean): X509Certificate['raw'][] {
@@ -43,7 +43,7 @@ export function withoutCircles(trusted: readonly X509Certificate[]): X509Certifi
   const issues = (issuer: X509Certificate, one: X509Certificate): boolean =>
     issuer !== one && one.checkIssued(issuer);
   let circles = trusted.filter((one) => !one.checkIssued(one));
-  for (let count = 0; count !== circles.length; ) {
+  for (let count = 0; count !== circles.length;) {
     const rest = circles;
     count = rest.length;
     circles = rest.filter(

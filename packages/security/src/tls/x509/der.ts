@@ -36,7 +36,7 @@ export class DerValue {
 
   /** Iterates over the values in the content. */
   *[Symbol.iterator](): Generator<DerValue> {
-    for (let at = this.#contentStart; at < this.#end; ) {
+    for (let at = this.#contentStart; at < this.#end;) {
       const child = new DerValue(this.#source, at, this.#end);
       at = child.#end;
       yield child;

@@ -9,8 +9,7 @@ export type ToMain =
 
 /** A message of the main thread. */
 export type ToAdmin =
-  | QueryReply
-  | { readonly kind: 'notice'; readonly name: string; readonly payload: unknown };
+  QueryReply | { readonly kind: 'notice'; readonly name: string; readonly payload: unknown };
 
 /** The reply to a query. After a part, the query waits for `next` or `cancel`. */
 export type QueryReply =

@@ -178,7 +178,7 @@ function idOn(host: string): number {
 function lastZxidIn(log: Uint8Array): number {
   const view = new DataView(log.buffer, log.byteOffset, log.length);
   let zxid = -1;
-  for (let at = 16; at + 12 < log.length && view.getInt32(at + 8) > 0; ) {
+  for (let at = 16; at + 12 < log.length && view.getInt32(at + 8) > 0;) {
     zxid = zxidIn(log, at + 12);
     at += 12 + view.getInt32(at + 8) + 1;
   }
