@@ -232,7 +232,7 @@ async function forgetIdleLinks({ leader, followers }) {
 function withSlowDisk({ directory }) {
   const source = fileURLToPath(new URL('../shared/programs/slow_disk.c', import.meta.url));
   const program = join(directory, 'slow_disk');
-  execFileSync('gcc', ['-O2', '-pthread', '-o', program, source]);
+  execFileSync('gcc', ['-std=gnu23', '-O2', '-pthread', '-o', program, source]);
   return [program, join(directory, 'delay')];
 }
 

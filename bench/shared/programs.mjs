@@ -13,7 +13,7 @@ import { promisify } from 'node:util';
 export function compile(name, directory, options = ['-lssl', '-lcrypto']) {
   const source = fileURLToPath(new URL(`./programs/${name}.c`, import.meta.url));
   const program = join(directory, name);
-  execFileSync('gcc', ['-O2', '-o', program, source, ...options]);
+  execFileSync('gcc', ['-std=gnu23', '-O2', '-o', program, source, ...options]);
   return program;
 }
 

@@ -65,7 +65,7 @@ async function compile(name: string, libraries: JavaLibraries): Promise<string> 
   const classes = join(temporaryDirectory('classes'), name);
   mkdirSync(classes, { recursive: true });
   // -implicit:none, because one of Debian's jars has sources that javac would compile too.
-  const options = ['-implicit:none', '-proc:none', '-Xlint:-options', '-d', classes];
+  const options = ['--release', '25', '-implicit:none', '-proc:none', '-d', classes];
   const source = join(programsDirectory, `${name}.java`);
   await runProgramOk('javac', [...options, '-cp', classPaths[libraries], source]);
   return `${classes}:${classPaths[libraries]}`;

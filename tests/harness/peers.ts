@@ -73,6 +73,9 @@ export const chromiumPath: string = process.env.CHROMIUM ?? '/usr/bin/chromium';
 /** Debian's Python, which has Debian's kazoo, independent of the PATH. */
 export const pythonPath = '/usr/bin/python3';
 
+/** The programs of Debian's JDK 17, for the peers that cannot run on the Java of the PATH. */
+export const java17Path: string = `/usr/lib/jvm/java-17-openjdk-${process.arch === 'x64' ? 'amd64' : process.arch}/bin`;
+
 /** Whether `ZOOKEEPER` selects an earlier version than the reference. */
 export const isEarlierZooKeeper: boolean = ['3.8', '3.9'].includes(process.env.ZOOKEEPER ?? '');
 
@@ -146,7 +149,7 @@ const detectors: Record<PeerName, () => boolean> = {
   openssl: () => runs('openssl', ['version']),
   'jks-js': () => resolves('jks-js'),
   'node-zookeeper-client': () => resolves('node-zookeeper-client'),
-  'npm-consumers': () => existsSync(`${consumersPath}/node_modules/node-20-${process.arch}`),
+  'npm-consumers': () => existsSync(`${consumersPath}/node_modules/node-26-${process.arch}`),
   bash: () => runs('bash', ['--version']),
   nc: () => existsSync('/usr/bin/nc.openbsd'),
   'image-programs': () =>
@@ -163,7 +166,7 @@ const detectors: Record<PeerName, () => boolean> = {
   jest: () => existsSync(`${runnersPath}/node_modules/jest`),
   'application kafka': () => existsSync(applicationPath('kafka')),
   'application solr': () => existsSync(applicationPath('solr')),
-  'application hbase': () => existsSync(applicationPath('hbase')),
+  'application hbase': () => [applicationPath('hbase'), `${java17Path}/javac`].every(existsSync),
   'application hdfs': () => existsSync(applicationPath('hdfs')),
   'application dubbo': () => existsSync(applicationPath('dubbo')),
   'application curator': () => existsSync(applicationPath('curator')),

@@ -15,7 +15,15 @@ export class SlowDisk {
   constructor(syncs: 'log' | 'all' = 'log') {
     const source = join(programsDirectory, 'slow_disk.c');
     const defines = syncs === 'all' ? ['-DALL_SYNCS'] : [];
-    execFileSync('gcc', [...defines, '-shared', '-fPIC', '-o', this.#library, source]);
+    execFileSync('gcc', [
+      '-std=gnu23',
+      ...defines,
+      '-shared',
+      '-fPIC',
+      '-o',
+      this.#library,
+      source,
+    ]);
   }
 
   /** Whether a sync has had to wait. */

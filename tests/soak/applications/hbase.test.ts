@@ -4,7 +4,7 @@ import { applicationTest } from '../../support/applications/application-test.ts'
 import { disturb } from '../../support/applications/disturbance.ts';
 import { type HBaseServer, startHBase } from '../../support/applications/hbase-cluster.ts';
 import { assertNamed, withAdminServers } from '../../support/applications/named-leaders.ts';
-import { jvmArguments } from '../../support/applications/programs.ts';
+import { jdkProgram, jvmArguments } from '../../support/applications/programs.ts';
 import { SteadyWork } from '../../support/applications/steady-work.ts';
 import { Partner } from '../../support/partner.ts';
 
@@ -17,7 +17,7 @@ applicationTest(
     const hbase = await startHBase(t, ensemble.connectString);
     const { master, standby, regionServers } = hbase;
     const args = await jvmArguments('hbase', 'HBaseRows', hbase.clientOptions);
-    await Partner.with('java', args, async (client) => {
+    await Partner.with(jdkProgram('hbase', 'java'), args, async (client) => {
       const work = new SteadyWork(t, (index) => client.ask('put', keyOf(index), `text-${index}`));
       const all = `master=${master.port} standby=${standby.port} regions=${portsOf(regionServers)}`;
       await until('all servers have joined', async () => (await client.ask('servers')) === all);

@@ -11,6 +11,7 @@ peerTest('the C client works with the server', ['libzookeeper_mt'], async () => 
   const program = join(temporaryDirectory('c-client'), 'c_client');
   const source = join(programsDirectory, 'c_client.c');
   await runProgramOk('gcc', [
+    '-std=gnu23',
     '-O1',
     '-Wall',
     '-DTHREADED',

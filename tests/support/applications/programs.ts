@@ -3,7 +3,7 @@ import { join } from 'node:path';
 import type { TestContext } from 'node:test';
 import { runProgramOk } from '../../harness/child-processes.ts';
 import { applicationPath, programsDirectory, temporaryDirectory } from '../../harness/paths.ts';
-import { type Application, quickStart } from '../../harness/peers.ts';
+import { type Application, java17Path, quickStart } from '../../harness/peers.ts';
 import { RunningProgram } from '../../harness/running-program.ts';
 
 /** Timeout of a step of an application, such as its start on a busy machine, ms. */
@@ -19,6 +19,11 @@ export interface JvmOptions {
 }
 
 const compiled = new Map<Application, Promise<string>>();
+
+/** The `java` or `javac` of an application. The Hadoop in HBase 2.6 does not start on Java 25. */
+export function jdkProgram(application: Application, name: 'java' | 'javac'): string {
+  return application === 'hbase' ? join(java17Path, name) : name;
+}
 
 /** The folder with an application's list of packages, its workload and its files. */
 export function sourcesOf(application: Application): string {
@@ -54,7 +59,8 @@ export async function startJvm(
   options?: JvmOptions,
 ): Promise<RunningProgram> {
   const start = await jvmArguments(application, mainClass, options);
-  const program = new RunningProgram(args, temporaryDirectory(application), ['java', ...start]);
+  const java = jdkProgram(application, 'java');
+  const program = new RunningProgram(args, temporaryDirectory(application), [java, ...start]);
   t.after(() => program.close('SIGKILL'));
   return program;
 }
@@ -67,7 +73,8 @@ async function compile(application: Application): Promise<string> {
   const [folder, classes] = [sourcesOf(application), temporaryDirectory('classes')];
   const sources = readdirSync(folder).filter((name) => name.endsWith('.java'));
   const options = [...quickStart.map((option) => `-J${option}`), '-implicit:none', '-proc:none'];
-  await runProgramOk('javac', [...options, '-d', classes, '-cp', jarsOf(application), ...sources], {
+  const javac = jdkProgram(application, 'javac');
+  await runProgramOk(javac, [...options, '-d', classes, '-cp', jarsOf(application), ...sources], {
     cwd: folder,
     timeoutMs: applicationPatienceMs,
   });

@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict';
 import type { Application } from '../../harness/peers.ts';
 import { Partner } from '../partner.ts';
-import { applicationPatienceMs, type JvmOptions, jvmArguments } from './programs.ts';
+import { applicationPatienceMs, type JvmOptions, jdkProgram, jvmArguments } from './programs.ts';
 
 /** A client of Kafka or Solr that writes all the time, and remembers the acknowledged writes. */
 export class Workload {
@@ -19,7 +19,8 @@ export class Workload {
     use: (workload: Workload) => Promise<void>,
   ): Promise<void> {
     const start = await jvmArguments(application, mainClass, options);
-    await Partner.with('java', [...start, ...args, `${applicationPatienceMs}`], (partner) =>
+    const java = jdkProgram(application, 'java');
+    await Partner.with(java, [...start, ...args, `${applicationPatienceMs}`], (partner) =>
       use(new Workload(partner)),
     );
   }
