@@ -2,7 +2,7 @@
 
 import { readdirSync } from 'node:fs';
 import { basename, join } from 'node:path';
-import { create, extract } from 'tar';
+import { createSync, extractSync } from 'tar';
 import { filesIn, repositoryRoot, temporaryDirectory } from '../harness/paths.ts';
 
 const archives = join(repositoryRoot, 'tests/process/promises/testdata');
@@ -22,12 +22,12 @@ export function archivePathOf(release: string): string {
 /** Writes the files of a folder to the archive of a release, without their owners and times. */
 export function packRelease(folder: string, release: string): void {
   const options = { cwd: folder, gzip: { level: 9 }, portable: true, noMtime: true };
-  create({ ...options, file: archivePathOf(release), sync: true }, filesIn(folder).sort());
+  createSync({ ...options, file: archivePathOf(release) }, filesIn(folder).sort());
 }
 
 /** Extracts the archive of a release to a temporary directory, and returns its path. */
 export function unpackRelease(release: string): string {
   const cwd = temporaryDirectory('release');
-  extract({ file: archivePathOf(release), cwd, strict: true, sync: true });
+  extractSync({ file: archivePathOf(release), cwd, strict: true });
   return cwd;
 }

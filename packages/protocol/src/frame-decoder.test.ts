@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { FrameDecoder, type FrameReceiver } from './frame-decoder.ts';
 
 const frameBytesMax = 1000;
@@ -37,8 +37,8 @@ function streamOf(frames: readonly Uint8Array[]): Uint8Array {
 
 const frames = fc.array(fc.uint8Array({ maxLength: 40 }), { maxLength: 10 });
 
-test('complete frames in a chunk are passed on without copying', () => {
-  fc.assert(
+test('complete frames in a chunk are passed on without copying', async () => {
+  await fc.assert(
     fc.property(frames, (sent) => {
       const decoder = new FrameDecoder(frameBytesMax);
       const recorder = new Recorder();
@@ -51,8 +51,8 @@ test('complete frames in a chunk are passed on without copying', () => {
   );
 });
 
-test('frames are decoded from single bytes', () => {
-  fc.assert(
+test('frames are decoded from single bytes', async () => {
+  await fc.assert(
     fc.property(frames, (sent) => {
       const decoder = new FrameDecoder(frameBytesMax);
       const recorder = new Recorder();
@@ -64,8 +64,8 @@ test('frames are decoded from single bytes', () => {
   );
 });
 
-test('frames are decoded from chunks of any size', () => {
-  fc.assert(
+test('frames are decoded from chunks of any size', async () => {
+  await fc.assert(
     fc.property(frames, fc.array(fc.nat({ max: 60 })), (sent, sizes) => {
       const decoder = new FrameDecoder(frameBytesMax);
       const recorder = new Recorder();

@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { utf8 } from './jute/utf8.ts';
 import {
   checkPath,
@@ -107,13 +107,13 @@ function isValid(path: string): boolean {
   return !names.some((name) => name === '' || name === '.' || name === '..' || hasInvalid(name));
 }
 
-test('checking the bytes of a path agrees with checking its characters', () => {
+test('checking the bytes of a path agrees with checking its characters', async () => {
   const unit = fc.oneof(
     { weight: 5, arbitrary: fc.constantFrom('/', '.', 'a', 'ü', '猫', '😀') },
     { weight: 1, arbitrary: fc.string({ unit: 'binary', minLength: 1, maxLength: 1 }) },
   );
   const path = fc.array(unit, { maxLength: 12 }).map((units) => `/${units.join('')}`);
-  fc.assert(
+  await fc.assert(
     fc.property(path, (text) => {
       assert.equal(check(text)[0] === PathFault.none, isValid(text));
     }),
@@ -121,7 +121,7 @@ test('checking the bytes of a path agrees with checking its characters', () => {
   );
 });
 
-test('the suffix of a sequential znode has ten digits, and is negative after 2^31', () => {
+test('the suffix of a sequential znode has ten digits, and is negative after 2^31', async () => {
   const suffixes: [number, string][] = [
     [0, '0000000000'],
     [7, '0000000007'],
@@ -136,7 +136,7 @@ test('the suffix of a sequential znode has ten digits, and is negative after 2^3
     const end = writeSequentialSuffix(number, target, 3);
     assert.equal(new TextDecoder().decode(target.subarray(3, end)), suffix);
   }
-  fc.assert(
+  await fc.assert(
     fc.property(fc.integer({ min: -(2 ** 31), max: 2 ** 31 - 1 }), (number) => {
       const target = new Uint8Array(sequentialSuffixBytesMax);
       const end = writeSequentialSuffix(number, target, 0);

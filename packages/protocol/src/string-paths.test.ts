@@ -1,12 +1,12 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { checkPath, faultAt, pathFaultOf, pathFaultOffsetOf } from './paths.ts';
 import { checkStringPath, isInSubtree } from './string-paths.ts';
 
-test('a path has the same fault at the same character as a string and as bytes', () => {
+test('a path has the same fault at the same character as a string and as bytes', async () => {
   const part = fc.constantFrom('😀', ...'///..aü\0\x1f\x7f\x9f\xa0\uf8ff\uf900\ufff0'.split(''));
-  fc.assert(
+  await fc.assert(
     fc.property(fc.constantFrom('', '/'), fc.array(part, { maxLength: 6 }), (start, parts) => {
       const path = start + parts.join('');
       const bytes = new TextEncoder().encode(path);

@@ -1,10 +1,10 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { Ring } from './ring.ts';
 
-test('a ring returns its items in order after any sequence of pushes and shifts', () => {
-  fc.assert(
+test('a ring returns its items in order after any sequence of pushes and shifts', async () => {
+  await fc.assert(
     fc.property(fc.array(fc.boolean(), { maxLength: 500 }), (steps) => {
       const ring = new Ring<number>();
       const model: number[] = [];

@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { ProtocolError } from '../base/errors.ts';
 import { FrameAssembler } from './frame-assembler.ts';
 
@@ -27,8 +27,8 @@ const someFrames = fc.array(fc.array(fc.integer({ min: 0, max: 255 }), { maxLeng
   maxLength: 8,
 });
 
-test('frames are the same for any split of the stream', () => {
-  fc.assert(
+test('frames are the same for any split of the stream', async () => {
+  await fc.assert(
     fc.property(
       someFrames,
       fc.array(fc.integer({ min: 1, max: 40 }), { minLength: 1 }),

@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import type { ZooKeeper } from '../client/zookeeper.ts';
 import { connectedClient, outcome } from '../testing/fake-client.ts';
 import { frame, turn } from '../testing/fake-ports.ts';
@@ -32,7 +32,7 @@ const reply = fc.tuple(xid, fc.integer(), fc.integer(), fc.integer({ min: -130, 
 
 test('every call settles for any bytes from the server, and the client stays usable or closes', async () => {
   await fc.assert(
-    fc.asyncProperty(fc.array(reply, { maxLength: 12 }), fc.boolean(), async (replies, inOrder) => {
+    fc.property(fc.array(reply, { maxLength: 12 }), fc.boolean(), async (replies, inOrder) => {
       const ends = new Map<object, number>();
       const onCall = (call: object): (() => void) => {
         ends.set(call, 0);
@@ -69,7 +69,7 @@ test('every call settles for any bytes from the server, and the client stays usa
 
 test('random bytes drop the connection, or are an incomplete frame', async () => {
   await fc.assert(
-    fc.asyncProperty(fc.uint8Array({ maxLength: 200 }), async (bytes) => {
+    fc.property(fc.uint8Array({ maxLength: 200 }), async (bytes) => {
       const { zk, stream } = await connectedClient();
       const calls = callAll(zk);
       await turn();
@@ -84,7 +84,7 @@ test('random bytes drop the connection, or are an incomplete frame', async () =>
 
 test('after a malformed handshake reply the client tries the next server', async () => {
   await fc.assert(
-    fc.asyncProperty(fc.uint8Array({ maxLength: 36 }), async (bytes) => {
+    fc.property(fc.uint8Array({ maxLength: 36 }), async (bytes) => {
       const { zk, ports, stream } = await connectedClient({}, 'one:1,two:2');
       await stream.fail();
       await ports.pass(0);

@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { BadVersionError, NoNodeError } from '../base/errors.ts';
 import type { StandardSchema } from '../base/standard-schema.ts';
 import { connectedClient } from '../testing/fake-client.ts';
@@ -34,7 +34,7 @@ async function roundTrip<Value, Input>(codec: Codec<Value, Input>, value: Input)
 
 test('json() and utf8() return the original values', () =>
   fc.assert(
-    fc.asyncProperty(fc.jsonValue(), fc.string({ unit: 'grapheme' }), async (value, text) => {
+    fc.property(fc.jsonValue(), fc.string({ unit: 'grapheme' }), async (value, text) => {
       const plain = JSON.parse(JSON.stringify(value)) as unknown;
       assert.deepEqual(await roundTrip(json(), value), plain);
       assert.equal(await roundTrip(utf8(), text), text);

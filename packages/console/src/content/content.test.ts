@@ -1,18 +1,18 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { gzipSync } from 'node:zlib';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { limits } from '../base/limits.ts';
 import { decode, gunzip, hexDump } from './bytes.ts';
 import { compareTexts, indented } from './compare.ts';
 import { fromEditable, toEditable } from './editable.ts';
 import { indentJson } from './json.ts';
 
-test('indented JSON has the usual layout', () => {
+test('indented JSON has the usual layout', async () => {
   const property = fc.property(fc.jsonValue(), (value) => {
     assert.equal(indentJson(JSON.stringify(value)), JSON.stringify(value, null, 2));
   });
-  fc.assert(property, { seed: 1 });
+  await fc.assert(property, { seed: 1 });
 });
 
 test('indenting keeps long numbers, the order of keys and repeated keys', () => {

@@ -2,7 +2,7 @@ import assert from 'node:assert/strict';
 import { execFileSync } from 'node:child_process';
 import { test } from 'node:test';
 import { crc32 as crc32OfNode, deflateSync } from 'node:zlib';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { SimdChecksums } from '../simd/simd-checksums.ts';
 import {
   adler32,
@@ -71,8 +71,8 @@ test('checksums are right in a process without WebAssembly', () => {
   assert.equal(String(output), `${adler32OfNode(bytes)},${crc32OfNode(bytes)}\n`);
 });
 
-test('random bytes have the checksums of zlib, whole and in two parts', () => {
-  fc.assert(
+test('random bytes have the checksums of zlib, whole and in two parts', async () => {
+  await fc.assert(
     fc.property(fc.uint8Array({ maxLength: 3000, size: 'max' }), fc.nat(), (bytes, cut) => {
       const middle = cut % (bytes.length + 1);
       assert.equal(adler32(bytes), adler32OfNode(bytes));
@@ -89,8 +89,8 @@ test('random bytes have the checksums of zlib, whole and in two parts', () => {
   );
 });
 
-test('integers are hashed as four or eight bytes in big-endian order', () => {
-  fc.assert(
+test('integers are hashed as four or eight bytes in big-endian order', async () => {
+  await fc.assert(
     fc.property(fc.integer(), fc.integer(), fc.integer(), (register, value, low) => {
       const bytes = new Uint8Array(8);
       const view = new DataView(bytes.buffer);

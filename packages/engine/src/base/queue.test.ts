@@ -1,10 +1,10 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { Queue } from './queue.ts';
 
-test('a queue behaves like an array for any sequence of push and shift', () => {
-  fc.assert(
+test('a queue behaves like an array for any sequence of push and shift', async () => {
+  await fc.assert(
     fc.property(fc.array(fc.option(fc.integer(), { nil: null })), (steps) => {
       const queue = new Queue<number>();
       const model: number[] = [];

@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { LatencySummary, Summary, stepStartMs } from './summary.ts';
 
 test('an empty summary has 0 for every value', () => {
@@ -9,9 +9,9 @@ test('an empty summary has 0 for every value', () => {
   assert.equal(new LatencySummary().quantile(0.5), 0);
 });
 
-test('quantiles equal those of the sorted times, within 64 ms above a second', () => {
+test('quantiles equal those of the sorted times, within 64 ms above a second', async () => {
   const times = fc.array(fc.integer({ min: 0, max: 60_000 }), { minLength: 1, maxLength: 200 });
-  fc.assert(
+  await fc.assert(
     fc.property(times, fc.constantFrom(0.5, 0.95, 0.99, 0.999), (values, share) => {
       const summary = new LatencySummary();
       for (const value of values) summary.add(value);

@@ -1,11 +1,11 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { WaitingTime } from './waiting-time.ts';
 
-test('the sum equals that of a timestamp for each item', () => {
+test('the sum equals that of a timestamp for each item', async () => {
   const step = fc.record({ passedMs: fc.nat(50), added: fc.nat(5), finished: fc.nat(5) });
-  fc.assert(
+  await fc.assert(
     fc.property(fc.array(step), (steps) => {
       const time = new WaitingTime();
       const addedMs: number[] = [];

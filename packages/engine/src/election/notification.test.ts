@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
 import test from 'node:test';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { decodeNotification, encodeNotification, type Notification } from './notification.ts';
 import { noCandidate, PeerState } from './vote.ts';
 
@@ -83,8 +83,8 @@ test('a malformed notification is refused with a reason', () => {
   }
 });
 
-test('random bytes never cause an exception', () => {
-  fc.assert(
+test('random bytes never cause an exception', async () => {
+  await fc.assert(
     fc.property(
       fc.uint8Array({ maxLength: 80 }),
       fc.integer({ min: 0, max: 3 }),

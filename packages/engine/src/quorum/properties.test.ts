@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
 import test from 'node:test';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { readProperties } from './properties.ts';
 
 function pairs(text: string): [string, string][] {
@@ -55,7 +55,7 @@ test('readProperties() knows the escapes of Java', () => {
   assert.throws(() => readProperties('a=1\nb=\\u12g4'), { name: 'PropertiesSyntaxError', line: 2 });
 });
 
-test('text that Java has escaped is restored', () => {
+test('text that Java has escaped is restored', async () => {
   const escape = (text: string, isKey: boolean): string => {
     const escaped = text.replace(/[\\=:#! \t\n\r\f]|[^ -~]/g, (c) =>
       /[\\=:#! ]/.test(c) ? `\\${c}` : `\\u${c.charCodeAt(0).toString(16).padStart(4, '0')}`,
@@ -65,7 +65,7 @@ test('text that Java has escaped is restored', () => {
   const text = fc
     .string({ unit: 'binary', maxLength: 12 })
     .map((s) => s.replace(/[\ud800-\udfff]/g, ''));
-  fc.assert(
+  await fc.assert(
     fc.property(fc.array(fc.tuple(text, text), { maxLength: 6 }), (expected) => {
       const entries = expected.filter(([key]) => key !== '');
       const file = entries.map(([k, v]) => `${escape(k, true)} = ${escape(v, false)}`).join('\n');
@@ -75,8 +75,8 @@ test('text that Java has escaped is restored', () => {
   );
 });
 
-test('readProperties() parses any text or names the line that it cannot read', () => {
-  fc.assert(
+test('readProperties() parses any text or names the line that it cannot read', async () => {
+  await fc.assert(
     fc.property(
       fc.string({ unit: fc.constantFrom('a', '\\', '\n', '\r', '=', ':', ' ', '#', 'u') }),
       (text) => {

@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { SessionExpirer } from './session-expirer.ts';
 import { SessionTable } from './session-table.ts';
 
@@ -49,8 +49,8 @@ const patterns = fc.array(
   { minLength: 1, maxLength: 50 },
 );
 
-test('a silent session ends within its timeout, a tick and the pauses of the server', () => {
-  fc.assert(
+test('a silent session ends within its timeout, a tick and the pauses of the server', async () => {
+  await fc.assert(
     fc.property(timeouts, patterns, (timeoutMs, pattern) => {
       const server = new PausingServer(timeoutMs);
       let pausedMs = 0;
@@ -68,8 +68,8 @@ test('a silent session ends within its timeout, a tick and the pauses of the ser
   );
 });
 
-test('a client that pings keeps its session, however the server pauses', () => {
-  fc.assert(
+test('a client that pings keeps its session, however the server pauses', async () => {
+  await fc.assert(
     fc.property(timeouts, patterns, (timeoutMs, pattern) => {
       const server = new PausingServer(timeoutMs);
       const pingMs = timeoutMs / 3;

@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { utf8 } from '@meerkat/protocol';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { ChangeRecord } from './change-record.ts';
 import { PathRecords } from './path-records.ts';
 
@@ -51,9 +51,9 @@ test('a reused record keeps nothing of its former path', () => {
   assert.equal(record.hasPath(utf8('/a-long-one'), 0, 11), false);
 });
 
-test('records behave like a map by path for any sequence of calls', () => {
+test('records behave like a map by path for any sequence of calls', async () => {
   const step = fc.record({ path: fc.constantFrom('/a', '/b', '/a/b', '/c'), put: fc.boolean() });
-  fc.assert(
+  await fc.assert(
     fc.property(fc.array(step), (steps) => {
       const records = new PathRecords();
       const model = new Map<string, ChangeRecord>();

@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict';
 import test from 'node:test';
 import { JuteError, JuteWriter, OpCode } from '@meerkat/protocol';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { TransactionShape } from './transaction-shape.ts';
 
 type Write = (writer: JuteWriter) => void;
@@ -116,8 +116,8 @@ test('a transaction that is complete but cannot be applied is refused', () => {
   for (const [name, bytes] of Object.entries(cases)) assert.equal(isReadable(bytes), false, name);
 });
 
-test('random bytes are a transaction or a JuteError', () => {
-  fc.assert(
+test('random bytes are a transaction or a JuteError', async () => {
+  await fc.assert(
     fc.property(
       fc.constantFrom(...records.map(([type]) => type), OpCode.multi),
       fc.uint8Array({ maxLength: 80 }),

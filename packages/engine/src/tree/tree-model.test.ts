@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { type Acl, ErrorCode, JuteWriter } from '@meerkat/protocol';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { type Change, ModelTree, parentOf, worldAcl } from './testing/model-tree.ts';
 import {
   applyTo,
@@ -77,8 +77,8 @@ const change: fc.Arbitrary<Change> = fc.oneof(
   },
 );
 
-test('any changes, including replays, have the same effect as on the model', () => {
-  fc.assert(
+test('any changes, including replays, have the same effect as on the model', async () => {
+  await fc.assert(
     fc.property(
       fc.array(fc.tuple(change, fc.integer({ min: -5, max: 1 })), { maxLength: 60 }),
       (steps) => {
@@ -140,10 +140,10 @@ function validated(model: ModelTree, wish: Change): Change[] {
   return [{ ...wish, parentCVersion: parent.createCounter + 1 }];
 }
 
-test('a snapshot taken during changes and a replay of them give the tree', () => {
+test('a snapshot taken during changes and a replay of them give the tree', async () => {
   const wishes = fc.array(change, { minLength: 20, maxLength: 150 });
   const pace = fc.array(fc.nat({ max: 3 }), { minLength: 1, maxLength: 20 });
-  fc.assert(
+  await fc.assert(
     fc.property(wishes, fc.nat(), pace, (wished, startAt, steps) => {
       const history = historyOf(wished);
       const start = history.length === 0 ? 0 : startAt % history.length;

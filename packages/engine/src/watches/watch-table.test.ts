@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { asZxid, EventType, utf8, WatcherType, type Zxid } from '@meerkat/protocol';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { defaultLimits } from '../base/limits.ts';
 import { ModelWatches } from './testing/model-watches.ts';
 import { AclOf, type WatchSink, WatchTable } from './watch-table.ts';
@@ -450,8 +450,8 @@ const step = fc.oneof(
   { weight: 1, arbitrary: fc.record({ do: fc.constant('close' as const), watcher }) },
 );
 
-test("any sequence of calls agrees with the model of Java's WatchManager", () => {
-  fc.assert(
+test("any sequence of calls agrees with the model of Java's WatchManager", async () => {
+  await fc.assert(
     fc.property(fc.array(step, { maxLength: 60 }), (steps) => {
       const h = new Harness();
       const model = new ModelWatches();

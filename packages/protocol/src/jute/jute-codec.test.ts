@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { JuteError } from './jute-error.ts';
 import { JuteReader } from './jute-reader.ts';
 import { JuteWriter } from './jute-writer.ts';
@@ -82,8 +82,8 @@ test('readSafeLong rejects integers above 2^53, readLongAsDouble rounds them', (
   assert.equal(readerOf('8000000000000000').readLongAsDouble(), -(2 ** 63));
 });
 
-test('64-bit integers read as doubles agree with BigInt', () => {
-  fc.assert(
+test('64-bit integers read as doubles agree with BigInt', async () => {
+  await fc.assert(
     fc.property(fc.maxSafeInteger(), (value) => {
       const writer = new JuteWriter(8);
       writer.writeLongFromDouble(value);
@@ -135,9 +135,9 @@ test('characters above U+FFFF are encoded as CESU-8, as in Java', () => {
   assert.equal(decodeUtf8(withMark, 0, 4), '\ufeffa');
 });
 
-test('strings of every length are decoded as they were encoded', () => {
+test('strings of every length are decoded as they were encoded', async () => {
   const text = fc.string({ unit: fc.constantFrom('a', 'ü', '猫'), maxLength: 200 });
-  fc.assert(
+  await fc.assert(
     fc.property(text, (value) => {
       const writer = new JuteWriter(1);
       writer.writeString(value);

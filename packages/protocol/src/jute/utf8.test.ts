@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { decodeUtf8, utf8SequenceBytes } from './utf8.ts';
 
 /**
@@ -61,9 +61,9 @@ test('malformed bytes are decoded to U+FFFD exactly as in Java', () => {
   }
 });
 
-test('arbitrary bytes can be decoded, and well-formed ones like with TextDecoder', () => {
+test('arbitrary bytes can be decoded, and well-formed ones like with TextDecoder', async () => {
   const strict = new TextDecoder('utf-8', { fatal: true, ignoreBOM: true });
-  fc.assert(
+  await fc.assert(
     fc.property(fc.uint8Array({ maxLength: 80 }), (bytes) => {
       let expected: string | undefined;
       try {
@@ -81,7 +81,7 @@ test('arbitrary bytes can be decoded, and well-formed ones like with TextDecoder
 });
 
 function isWellFormed(bytes: Uint8Array): boolean {
-  for (let at = 0; at < bytes.length; ) {
+  for (let at = 0; at < bytes.length;) {
     const length = utf8SequenceBytes(bytes, at, bytes.length);
     if (length === 0) return false;
     at += length;

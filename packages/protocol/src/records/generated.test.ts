@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict';
 import { readFileSync } from 'node:fs';
 import { test } from 'node:test';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { JuteError } from '../jute/jute-error.ts';
 import { JuteReader } from '../jute/jute-reader.ts';
 import { JuteWriter } from '../jute/jute-writer.ts';
@@ -16,9 +16,9 @@ test('generated.ts is up to date with the schema', () => {
 });
 
 for (const name of Object.keys(schema)) {
-  test(`${name} is decoded as it was encoded, and rejected when it is truncated`, () => {
+  test(`${name} is decoded as it was encoded, and rejected when it is truncated`, async () => {
     const { read, write } = codecOf(name);
-    fc.assert(
+    await fc.assert(
       fc.property(recordArbitrary(name), (value) => {
         const writer = new JuteWriter(1);
         write(writer, value);
@@ -46,9 +46,9 @@ for (const name of Object.keys(schema)) {
   });
 }
 
-test('arbitrary bytes are decoded or rejected with a JuteError', () => {
+test('arbitrary bytes are decoded or rejected with a JuteError', async () => {
   const names = Object.keys(schema);
-  fc.assert(
+  await fc.assert(
     fc.property(fc.constantFrom(...names), fc.uint8Array({ maxLength: 200 }), (name, bytes) => {
       try {
         codecOf(name).read(new JuteReader(bytes));

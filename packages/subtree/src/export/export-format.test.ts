@@ -2,19 +2,19 @@ import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { encodeData } from '@meerkat/api/transfer';
 import { openAclUnsafe } from '@meerkat/protocol';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { ExportFormatError, formatZnode, parseExport } from './export-format.ts';
 
 const parsed = (text: string, znodesMax?: number) => [...parseExport(text, znodesMax)];
 const bytesOf = (text: string): Uint8Array => new TextEncoder().encode(text);
 
-test('all data keeps its bytes in an export, and text stays text', () => {
+test('all data keeps its bytes in an export, and text stays text', async () => {
   const texts = fc.string().map((text) => bytesOf(`\ufeff${text}\u2028`));
   const survives = fc.property(fc.option(fc.oneof(fc.uint8Array(), texts)), (data) => {
     const znode = { path: '/a', data, acl: openAclUnsafe };
     assert.deepEqual(parsed(formatZnode(znode)), [znode]);
   });
-  fc.assert(survives, { seed: 1 });
+  await fc.assert(survives, { seed: 1 });
   assert.deepEqual(encodeData(bytesOf('猫\t🐈\r\n')), { data: '猫\t🐈\r\n', encoding: 'utf8' });
   assert.deepEqual(encodeData(bytesOf('\0')), { data: 'AA==', encoding: 'base64' });
 });

@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { Histogram } from './histogram.ts';
 
 test('all values of an empty histogram are zero', () => {
@@ -29,9 +29,9 @@ test('values out of range are limited to the range', () => {
   assert.equal(histogram.percentileUs(100), 4294967295);
 });
 
-test('percentiles are at most 0.1 % above the exact ones', () => {
+test('percentiles are at most 0.1 % above the exact ones', async () => {
   const values = fc.array(fc.integer({ min: 0, max: 4_000_000_000 }), { minLength: 1 });
-  fc.assert(
+  await fc.assert(
     fc.property(values, fc.double({ min: 0, max: 100, noNaN: true }), (latencies, percent) => {
       const histogram = new Histogram();
       for (const latency of latencies) histogram.record(latency);

@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict';
 import test from 'node:test';
 import { asZxid, makeZxid, type Zxid } from '@meerkat/protocol';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { parseQuorumConfig } from '../../quorum/quorum-config.ts';
 import { quorumVerifierOf } from '../../quorum/quorum-verifier.ts';
 import { QuorumView } from '../../quorum/quorum-view.ts';
@@ -74,11 +74,11 @@ test('a reconfiguration and all later transactions need a quorum of both configu
   assert.equal(agreed({ 1: 30, 2: 30, 4: 30, 5: 25 }, view, 20), 25);
 });
 
-test('no transaction is committed that a majority of either configuration lacks', () => {
+test('no transaction is committed that a majority of either configuration lacks', async () => {
   const view = viewOf(config([1, 2, 3], 1), config([2, 3, 4, 5, 6], 50));
   const has = (acked: ReadonlyMap<number, Zxid>, ids: readonly number[], zxid: number): boolean =>
     ids.filter((id) => (acked.get(id) ?? -1) >= zxid).length * 2 > ids.length;
-  fc.assert(
+  await fc.assert(
     fc.property(
       fc.array(fc.tuple(fc.integer({ min: 1, max: 7 }), fc.integer({ min: 0, max: 100 }))),
       fc.constantFrom(null, 50),

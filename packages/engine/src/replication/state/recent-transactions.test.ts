@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict';
 import test from 'node:test';
 import { asZxid, makeZxid, OpCode, type Zxid } from '@meerkat/protocol';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { digestVersion } from '../../tree/znodes/digest.ts';
 import { RecentTransactions } from './recent-transactions.ts';
 
@@ -81,11 +81,11 @@ test('failed transactions have the digest of the last change before them', () =>
 test('a growing ring keeps its content, wherever it starts', () => {
   const recent = new RecentTransactions(900, 1e9);
   let zxid = 0;
-  for (; zxid < 1500; ) {
+  for (; zxid < 1500;) {
     add(recent, ++zxid);
     recent.commitNext();
   }
-  for (; zxid < 6000; ) add(recent, ++zxid);
+  for (; zxid < 6000;) add(recent, ++zxid);
   for (let number = recent.first; number < recent.end; number++) {
     const each = recent.zxidOf(number);
     assert.equal(each, number + 1);
@@ -127,11 +127,11 @@ test('a gap is refused, and the start of a later epoch is accepted', () => {
   assert.throws(() => add(recent, makeZxid(1, 7)), /follows the one before/);
 });
 
-test('a zxid is found, or the first transaction after it', () => {
+test('a zxid is found, or the first transaction after it', async () => {
   const recent = new RecentTransactions(100, 1e9);
   const zxids: readonly Zxid[] = [makeZxid(1, 8), makeZxid(1, 9), makeZxid(3, 1), makeZxid(3, 2)];
   for (const zxid of zxids) add(recent, zxid);
-  fc.assert(
+  await fc.assert(
     fc.property(
       fc.integer({ min: 0, max: 5 }),
       fc.integer({ min: 0, max: 12 }),

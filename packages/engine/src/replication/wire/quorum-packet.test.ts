@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict';
 import test from 'node:test';
 import { asZxid, type Id, JuteError, JuteReader, JuteWriter, makeZxid } from '@meerkat/protocol';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { PacketReader, type PacketReceiver } from './packet-reader.ts';
 import { PacketType } from './packet-types.ts';
 import {
@@ -239,7 +239,7 @@ test('a reader that is resumed from within a packet passes the others on once', 
   assert.deepEqual(receiver.got, someText);
 });
 
-test('random bytes are packets or a JuteError, and no more than a packet is kept', () => {
+test('random bytes are packets or a JuteError, and no more than a packet is kept', async () => {
   const bytesMax = 16 + limits.dataBytesMax + 4 + limits.authBytesMax + 64;
   const plausible = fc
     .tuple(
@@ -259,7 +259,7 @@ test('random bytes are packets or a JuteError, and no more than a packet is kept
       return writer.toBytes();
     });
   const chunk = fc.oneof(fc.uint8Array({ maxLength: 64 }), plausible, fc.constant(some));
-  fc.assert(
+  await fc.assert(
     fc.property(fc.array(chunk, { maxLength: 8 }), fc.boolean(), (chunks, isByByte) => {
       const reader = new PacketReader(limits, new Receiver());
       const bytes = Buffer.concat(chunks);

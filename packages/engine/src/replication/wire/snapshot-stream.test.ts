@@ -2,7 +2,7 @@ import assert from 'node:assert/strict';
 import { readdirSync, readFileSync } from 'node:fs';
 import { test } from 'node:test';
 import { asZxid, JuteError, JuteWriter } from '@meerkat/protocol';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { defaultEnsembleLimits } from '../../base/limits.ts';
 import type { SnapshotSource } from '../../storage/snapshot/snapshot-format.ts';
 import { SnapshotParts } from '../testing/snapshot-parts.ts';
@@ -70,14 +70,14 @@ test('a stream gives the same state wherever it is cut', () => {
   assertSame(receive(stream, everywhere), sent);
 });
 
-test('a stream can be cut anywhere, with items larger than a piece', () => {
+test('a stream can be cut anywhere, with items larger than a piece', async () => {
   const sent = new SnapshotParts().addAcls(500, 40).addNode('', 0);
   for (let i = 0; i < 2000; i++) sent.sessions.push([i, ~i, 4000 + i]);
   for (let i = 0; i < 60; i++) sent.addNode(`/n${i}`, i % 7 === 0 ? 30_000 + i : i);
   const stream = streamOf(sent, 5000);
   assert.deepEqual(streamOf(sent, 1_000_000), stream);
   const pieces = fc.array(fc.integer({ min: 0, max: 20_000 }), { maxLength: 40 });
-  fc.assert(
+  await fc.assert(
     fc.property(pieces, (lengths) => {
       const cuts: number[] = [];
       let at = 0;
@@ -208,14 +208,14 @@ test('a malformed snapshot is refused at its first wrong byte', () => {
   }
 });
 
-test('random bytes are refused or wait for more', () => {
+test('random bytes are refused or wait for more', async () => {
   const stream = streamOf(sample(), 1_000_000);
   const change = fc.record({
     at: fc.nat({ max: stream.length - 1 }),
     bytes: fc.uint8Array({ minLength: 1, maxLength: 6 }),
     step: fc.integer({ min: 1, max: 200 }),
   });
-  fc.assert(
+  await fc.assert(
     fc.property(change, ({ at, bytes, step }) => {
       const changed = stream.slice();
       changed.set(bytes.subarray(0, changed.length - at), at);

@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { type BlockRef, blockBytesFor, noBlock, Slab, sharedBytesMax } from './slab.ts';
 
 interface Held {
@@ -49,9 +49,9 @@ test('a full slab has no room for small blocks, but still allocates them', () =>
   assert.deepEqual([slab.canAllocate(16), slab.usedBytes], [true, 0]);
 });
 
-test('blocks never overlap for any sequence of calls', () => {
+test('blocks never overlap for any sequence of calls', async () => {
   const steps = fc.array(fc.tuple(size, fc.nat(), fc.boolean()), { maxLength: 300 });
-  fc.assert(
+  await fc.assert(
     fc.property(steps, (all) => {
       const slab = new Slab();
       const held: Held[] = [];
@@ -143,12 +143,12 @@ test('trimming gives up empty segments, and their numbers are used again', () =>
   }
 });
 
-test('compacting closes the gaps of all sizes, and keeps the content of each block', () => {
+test('compacting closes the gaps of all sizes, and keeps the content of each block', async () => {
   const rounds = fc.array(fc.tuple(fc.integer({ min: 200, max: 20_000 }), fc.nat({ max: 9 })), {
     minLength: 1,
     maxLength: 4,
   });
-  fc.assert(
+  await fc.assert(
     fc.property(rounds, (all) => {
       const slab = new Slab();
       let held: Held[] = [];

@@ -1,17 +1,17 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { nodeDigest } from './digest.ts';
 import { digestDifference } from './digest-difference.ts';
 
-test('the difference of two digests follows from the differences of their stats', () => {
+test('the difference of two digests follows from the differences of their stats', async () => {
   const stat = fc.tuple(
     fc.integer({ min: -(2 ** 20), max: 2 ** 20 }),
     fc.integer(),
     fc.integer(),
     fc.integer(),
   );
-  fc.assert(
+  await fc.assert(
     fc.property(fc.integer(), stat, stat, (prefixState, a, b) => {
       const digestOf = ([hi, lo, counter, aversion]: typeof a) =>
         nodeDigest(prefixState, 1, 2, hi * 2 ** 32 + (lo >>> 0), 3, 4, 5, counter, aversion, 6, 7);

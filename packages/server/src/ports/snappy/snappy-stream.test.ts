@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
 import test from 'node:test';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { compress as compressBlock } from 'snappyjs';
 import { decompressBlock } from './snappy-block.ts';
 import { SnappyStreamReader, SnappyStreamWriter } from './snappy-stream.ts';
@@ -57,11 +57,11 @@ test('SnappyStreamReader decompresses the output of SnappyStreamWriter', () => {
   assert.ok(compress(large).length < 10_000);
 });
 
-test('any bytes are the same after compressing and decompressing a block', () => {
+test('any bytes are the same after compressing and decompressing a block', async () => {
   const repetitive = fc
     .array(fc.tuple(fc.uint8Array({ maxLength: 20 }), fc.nat(30)), { maxLength: 30 })
     .map((runs) => Buffer.concat(runs.flatMap(([bytes, n]) => Array<Uint8Array>(n).fill(bytes))));
-  fc.assert(
+  await fc.assert(
     fc.property(fc.oneof(fc.uint8Array({ maxLength: 3000 }), repetitive), (bytes) => {
       const back = new Uint8Array(bytes.length);
       assert.equal(decompressBlock(compressBlock(bytes), back), bytes.length);
@@ -71,10 +71,10 @@ test('any bytes are the same after compressing and decompressing a block', () =>
   );
 });
 
-test('decompressing a damaged block never exceeds its length', () => {
+test('decompressing a damaged block never exceeds its length', async () => {
   const source = Buffer.from(line.repeat(6));
   const compressed = compressBlock(source);
-  fc.assert(
+  await fc.assert(
     fc.property(fc.nat(compressed.length - 1), fc.nat(255), (at, byte) => {
       const damaged = Buffer.from(compressed);
       damaged[at] = byte;
