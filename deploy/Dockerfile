@@ -1,6 +1,6 @@
 # Run this in the root of the repository: docker build -f deploy/Dockerfile -t meerkat .
 # The variables, volumes, ports, user id and command are those of the official image `zookeeper`.
-FROM node:22-bookworm-slim AS executable
+FROM node:26-bookworm-slim AS executable
 RUN apt-get update && apt-get install -y --no-install-recommends libatomic1 zip
 WORKDIR /source
 COPY . .

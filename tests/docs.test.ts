@@ -50,14 +50,6 @@ test('every class and method that ARCHITECTURE.md names exists', () => {
   );
 });
 
-test('documents that use await using say which target it needs', () => {
-  const silent = documents().filter((file) => {
-    const text = readFileSync(file, 'utf8');
-    return /^ *await using /m.test(text) && !/\btarget\b/.test(text);
-  });
-  assert.deepEqual(silent.map(repositoryPath), []);
-});
-
 test('links from sources, tools and deploy files lead to existing pages and headings', () => {
   const links = filesBelow(...linkingFolders)
     .filter((file) => !file.endsWith('.md'))

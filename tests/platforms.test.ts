@@ -24,10 +24,8 @@ interface Manifest {
 
 const supported = read('package.json').engines?.node ?? '';
 
-test('every package names the same versions of Node, from 20.19 on', () => {
-  assert.equal(semver.minVersion(supported)?.version, '20.19.0');
-  // They cannot `require` ES modules.
-  assert.ok(!semver.intersects(supported, '>=21 <22.12'));
+test('every package names the same versions of Node, from 26 on', () => {
+  assert.equal(supported, '>=26.0.0');
   const files = ['packages', 'examples']
     .flatMap((top) =>
       readdirSync(join(repositoryRoot, top)).map((one) => `${top}/${one}/package.json`),
@@ -44,33 +42,24 @@ test('no locked dependency excludes a version of Node that the packages name', (
   assert.deepEqual(excluding, []);
 });
 
-test('npm start names the versions of Node when the present one cannot run the server', () => {
-  const older = 'delete process.getBuiltinModule';
-  const args = ['--import', `data:text/javascript,${older}`, 'tools/start/start.mjs', '--help'];
-  const { status, stderr } = spawnSync(process.execPath, args, { cwd: repositoryRoot });
-  assert.equal(status, 1);
-  const named = String(stderr).match(/[\d.]+(?=\+)/g) ?? [];
-  assert.deepEqual(
-    named.map((version) => semver.coerce(version)?.version),
-    supported.split('||').map((range) => semver.minVersion(range)?.version),
-  );
-});
-
-test('npm start goes on with a warning on a version of Node that is only untested', () => {
+test('npm start refuses each version of Node that the packages do not name', () => {
   const cwd = temporaryDirectory('clone');
   for (const folder of ['start', 'shared']) mkdirSync(join(cwd, folder));
   copyFileSync(join(repositoryRoot, 'tools/start/start.mjs'), join(cwd, 'start/start.mjs'));
   writeFileSync(
     join(cwd, 'shared/set-up.mjs'),
     `export const installWhenNeeded = () => process.exit(0);
-     export let buildCommandWhenNeeded, isPlaygroundBuilt, root;`,
+     export let buildCommandWhenNeeded, isPlaygroundBuilt, linkLibraries, root;`,
   );
-  for (const version of ['20.19.0', '22.11.0', '22.13.0', '23.1.0', '24.0.0']) {
+  for (const version of ['20.19.0', '24.0.0', '25.9.0', '26.0.0', '27.0.0']) {
     const other = `Object.defineProperty(process.versions, "node", { value: "${version}" })`;
     const args = ['--import', `data:text/javascript,${other}`, 'start/start.mjs'];
     const { status, stderr } = spawnSync(process.execPath, args, { cwd, encoding: 'utf8' });
-    const isUntested = !semver.satisfies(version, supported);
-    assert.deepEqual([status, stderr.startsWith('Warning: ')], [0, isUntested], version);
+    const refusal = `Cannot start Meerkat: Node.js ${version} is too old; install 26 or later\n`;
+    assert.deepEqual(
+      [status, stderr],
+      semver.satisfies(version, supported) ? [0, ''] : [1, refusal],
+    );
   }
 });
 

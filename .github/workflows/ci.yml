@@ -16,24 +16,22 @@ defaults:
 
 jobs:
   test:
-    strategy:
-      fail-fast: false
-      # The oldest line that Meerkat runs on, and the one in the executable and the image.
-      matrix: { node: [20, 26] }
     runs-on: ubuntu-24.04
     timeout-minutes: 60
     # The tests use Debian's packages. Those of a release create namespaces and mounts.
     container:
-      image: node:${{ matrix.node }}-bookworm
+      image: node:26-bookworm
       options: --privileged --init --tmpfs /tmp:exec
+      volumes: ["/usr/share/miniconda:/usr/share/miniconda"]
     steps:
       - uses: actions/checkout@9c091bb21b7c1c1d1991bb908d89e4e9dddfe3e0 # v7.0.0
         with: { fetch-depth: 0, persist-credentials: false }
       - run: git config --global --add safe.directory "$PWD"
+      - run: .ci/install-toolchains /opt/toolchains /usr/share/miniconda/bin/conda && echo /opt/toolchains/bin >>"$GITHUB_PATH"
       - run: .ci/run
       - if: github.ref_type == 'tag'
         run: .ci/install-peers release && PEERS=required npm run release -- --dry-run
-      - if: github.ref_type == 'tag' && matrix.node == 20
+      - if: github.ref_type == 'tag'
         uses: actions/upload-artifact@b7c566a772e6b6bfb58ed0dc250532a479d7789f # v6.0.0
         with:
           name: packages
@@ -53,7 +51,7 @@ jobs:
       - uses: actions/checkout@9c091bb21b7c1c1d1991bb908d89e4e9dddfe3e0 # v7.0.0
         with: { fetch-depth: 0, persist-credentials: false }
       - uses: actions/setup-node@820762786026740c76f36085b0efc47a31fe5020 # v7.0.0
-        with: { node-version: 24, package-manager-cache: false }
+        with: { node-version: 26, package-manager-cache: false }
       - run: npm test
       - name: npm start
         if: ${{ !cancelled() }}
@@ -70,7 +68,7 @@ jobs:
       - uses: actions/checkout@9c091bb21b7c1c1d1991bb908d89e4e9dddfe3e0 # v7.0.0
         with: { persist-credentials: false }
       - uses: actions/setup-node@820762786026740c76f36085b0efc47a31fe5020 # v7.0.0
-        with: { node-version: 24, package-manager-cache: false }
+        with: { node-version: 26, package-manager-cache: false }
       - run: .ci/conda-tools "$CONDA/bin/conda"
       - run: sudo env "PATH=$PATH" PEERS=required npm test -- release/image/chart release/workflows seaweedfs
 

@@ -85,7 +85,7 @@ export function zooKeeperWrite(host, port, data, attemptMsMax) {
   return async () => {
     let known = idle.pop();
     while (known?.destroyed) known = idle.pop();
-    const socket = known ?? connect({ host, port, noDelay: true }).on('error', () => {});
+    const socket = known ?? connect({ host, port }).on('error', () => {});
     const timer = setTimeout(() => socket.destroy(), attemptMsMax);
     const frame = () =>
       requestFrame(++xid, OpCode.setData, (writer) =>
@@ -135,7 +135,7 @@ export function etcdWrite(url, data, attemptMsMax) {
   return async () => (await askEtcd(`${url}/v3/kv/put`, body, attemptMsMax)) !== null;
 }
 
-const agent = new Agent({ keepAlive: true, noDelay: true });
+const agent = new Agent({ keepAlive: true });
 
 /**
  * Calls the HTTP gateway of etcd. Returns null after an error or the timeout.

@@ -1,7 +1,7 @@
 // Writes the command as a clone runs it and as it is shipped. The files have the layout of
 // installed packages, so that threads, pages and libraries are found as in any installation. Each
-// entry point is a bundle, because Node 20 loads hundreds of modules slowly and caches no compiled
-// code. Run after tsc and the build of the console.
+// entry point is a bundle, because Node loads hundreds of modules slowly. Run after tsc and the
+// build of the console.
 import { basename, dirname, join } from 'node:path';
 import { build } from 'esbuild';
 import { manifestOf } from '../release/staging.mjs';
@@ -23,7 +23,7 @@ const common = {
   absWorkingDir: root,
   write: false,
   platform: 'node',
-  target: 'node20.19',
+  target: 'node26',
   sourcesContent: false,
   logLevel: 'warning',
 };

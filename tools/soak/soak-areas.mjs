@@ -19,8 +19,8 @@ import { filesIn, processFolders, seriesFiles } from '../tests/levels.mjs';
 
 const downloads = join(root, 'tools', 'release', 'downloads');
 
-/** Files of the soak that also run on the other versions of Node.js. */
-const onEveryNode = filesIn('tests/soak', [
+/** Files of the soak that also run on the Node.js of the executable and the image. */
+const onShippedNode = filesIn('tests/soak', [
   'admin/api-ensemble',
   'admin/applications',
   'admin/long-recovery',
@@ -113,18 +113,14 @@ export function soakAreas(seed, isRelease) {
  * @returns {Record<string, Area>}
  */
 function releaseAreas(seed) {
-  const processes = { parts: [...processFolders, ...onEveryNode], concurrency: 2 };
   const shippedNode = { project: join(downloads, 'runtimes'), name: `node-linux-${process.arch}` };
   return {
     suites: folder('suites', 1),
     machine: { ...folder('machine', 2), peers: 'machine', minutesMax: 60 },
     containers: { ...folder('containers', 2), peers: 'containers', minutesMax: 120 },
-    'oldest-node': {
-      ...processes,
-      node: { project: join(downloads, 'consumers'), name: `node-20-${process.arch}` },
-    },
     'shipped-node': {
-      ...processes,
+      parts: [...processFolders, ...onShippedNode],
+      concurrency: 2,
       node: shippedNode,
       environment: {
         DIFFERENTIAL_SEED: `${seed}`,

@@ -14,15 +14,11 @@ import {
   root,
 } from '../shared/set-up.mjs';
 
-const [major = 0, minor = 0] = process.versions.node.split('.').map(Number);
-const remedy = 'install 20.19+, 22.13+ or 24+';
-// The command needs `process.getBuiltinModule`, which 21 and 22.0 to 22.2 lack.
-if (major < 20 || (major === 20 && minor < 19) || !('getBuiltinModule' in process)) {
-  console.error(`Cannot start Meerkat: Node.js ${process.versions.node} is too old; ${remedy}`);
+if (Number.parseInt(process.versions.node, 10) < 26) {
+  console.error(
+    `Cannot start Meerkat: Node.js ${process.versions.node} is too old; install 26 or later`,
+  );
   process.exit(1);
-}
-if (major === 23 || (major === 22 && minor < 13)) {
-  console.error(`Warning: Meerkat is not tested on Node.js ${process.versions.node}; ${remedy}`);
 }
 
 try {

@@ -29,7 +29,7 @@ for (;;) {
 }
 process.off('beforeExit', onStalled);
 
-/** Ends a file whose event loop is empty. Node.js 20 names its test meanwhile; 26 waits forever. */
+/** Ends a file whose event loop is empty. The runner of Node.js would wait forever. */
 function onStalled() {
   console.error('A test waits for a promise that can never settle.');
   setTimeout(() => process.exit(1), 200);

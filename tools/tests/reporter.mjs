@@ -16,9 +16,6 @@ import { inspect } from 'node:util';
 export const startOfFile = 'the test file is loaded';
 export const endOfFile = 'the test file has ended';
 
-/** The reason that Node.js 20 gives for skipping a test that `--name` does not select. */
-const otherName = 'test name does not match pattern';
-
 const total = /^(tests|suites|pass|fail|cancelled|skipped|todo|duration_ms) [\d.]+$/;
 
 /** @param {AsyncIterable<import('node:test/reporters').TestEvent>} events */
@@ -46,7 +43,6 @@ function messageOf({ type, data }) {
     const { error } = data.details;
     return { ...test, type: 'failed', reason: inspect(error.cause ?? error) };
   }
-  if (skip === otherName) return null;
   if (skip) return { ...test, type: 'skipped', reason: skip === true ? '' : skip };
   return details.type === 'suite' ? null : { ...test, type: 'passed', reason: '' };
 }

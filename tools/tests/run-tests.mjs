@@ -28,12 +28,6 @@ import { endOfFile, startOfFile } from './reporter.mjs';
  * @property {string | undefined} [node] the path of another Node.js
  */
 
-/**
- * Tests run much code a few times. With its defaults, V8 spends a third of their time on optimizing
- * it. Later versions have a cheaper compiler for that, and lack the first flag.
- */
-const flagsOfNode20 = ['--interrupt-budget=500000', '--max-inlined-bytecode-size-cumulative=200'];
-
 /** The time that a process gets after its last test, for its hooks and its exit. */
 const exitMsMax = 120_000;
 
@@ -132,23 +126,19 @@ async function runProcess(queue, options) {
  */
 function startChild({ source, compiled }, { name, environment, node }) {
   const patterns = name === undefined ? [] : [name, startOfFile, endOfFile];
-  const isNode20 = node === undefined && process.versions.node.startsWith('20.');
   return fork(new URL('child.mjs', import.meta.url), [compiled], {
     cwd: root,
     execPath: node,
     execArgv: [
       `--test-reporter=${new URL('reporter.mjs', import.meta.url).href}`,
-      ...patterns.map(
-        (text) => `--test-name-pattern=${text.replace(/[\\/^$.*+?()[\]{}|]/g, '\\$&')}`,
-      ),
-      ...(isNode20 ? flagsOfNode20 : []),
+      ...patterns.map((text) => `--test-name-pattern=${RegExp.escape(text)}`),
       '--max-semi-space-size=64',
     ],
     env: {
       ...process.env,
       // Below `node --test`, a process with this variable would ignore the reporter.
       NODE_TEST_CONTEXT: undefined,
-      // With this one, Node.js 20 reads all root certificates at each start, which takes 0.1 s.
+      // With this one, Node.js reads a file of root certificates at each start.
       ...(!usesRegistry.test(source) && { NODE_EXTRA_CA_CERTS: undefined }),
       ...environment,
     },

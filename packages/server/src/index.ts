@@ -27,4 +27,3 @@ export { NodePeerNetwork } from './ports/node-peer-network.ts';
 export { NodeRandom } from './ports/node-random.ts';
 export { type RunServerOptions, runServer } from './run-server.ts';
 export type { RunningServer } from './running-server.ts';
-export { hasSlowOpenSsl } from './threads/tls/tls-metrics.ts';

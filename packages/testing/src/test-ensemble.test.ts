@@ -30,7 +30,7 @@ async function status(zk: ZooKeeper, wanted: ZooKeeper['state']['status']): Prom
 }
 
 async function text(zk: ZooKeeper, path: string): Promise<string> {
-  return new TextDecoder().decode((await zk.getData(path)).data);
+  return new TextDecoder().decode((await zk.getData(path)).data ?? undefined);
 }
 
 test('a member serves clients until the ensemble is closed', async () => {

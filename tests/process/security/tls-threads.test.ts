@@ -95,12 +95,6 @@ peerTest('without a spare core, a thread gets a storm of handshakes', ['openssl'
   assert.equal(await inThreads(), 6);
 });
 
-peerTest('a server says whether its Node.js is slow with TLS', ['openssl'], async (t) => {
-  const server = await TlsServer.start(t);
-  const isSlow = process.versions.openssl.startsWith('3.0.');
-  assert.equal(await server.metric('meerkat_tls_slow_openssl'), Number(isSlow));
-});
-
 peerTest('a session outlives the I/O thread of its connection', ['openssl'], async (t) => {
   const workers = watchWorkers(t);
   const server = await TlsServer.start(t, { 'admin.enableServer': false });

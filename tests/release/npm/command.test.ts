@@ -3,7 +3,7 @@ import { test } from 'node:test';
 import { peerTest } from '../../harness/peers.ts';
 import { S3Service } from '../../support/archive/s3-service.ts';
 import { assertServes } from '../support/built-pages.ts';
-import { nodePath, nodeVersions } from './support/consumers.ts';
+import { oldestNodePath } from './support/consumers.ts';
 import { assertRunsExample } from './support/embedding.ts';
 import { Project } from './support/project.ts';
 
@@ -57,24 +57,21 @@ test('npx serves all files of the playground', async (t) => {
   await assertServes(url, 'playground');
 });
 
-for (const version of nodeVersions) {
-  peerTest(
-    `Node ${version} runs the server, its console and the shell`,
-    ['npm-consumers'],
-    async (t) => {
-      const node = nodePath(version);
-      const server = installed.start(t, node, command, ...serverArguments, `data-${version}`);
-      const address = await server.printed(serverAddress);
-      t.diagnostic(`started a server at ${address} from ${installed.installed().join(', ')}`);
-      await assertAcceptsWrites(address, node);
-      await assertServes(await server.printed(/Console: (\S+)\n/), 'static');
-      await assertRunsExample(installed, node);
-    },
-  );
-}
+peerTest(
+  'the oldest Node runs the server, its console and the shell',
+  ['npm-consumers'],
+  async (t) => {
+    const server = installed.start(t, oldestNodePath, command, ...serverArguments, 'data-oldest');
+    const address = await server.printed(serverAddress);
+    t.diagnostic(`started a server at ${address} from ${installed.installed().join(', ')}`);
+    await assertAcceptsWrites(address, oldestNodePath);
+    await assertServes(await server.printed(/Console: (\S+)\n/), 'static');
+    await assertRunsExample(installed, oldestNodePath);
+  },
+);
 
 peerTest('the oldest Node runs an ensemble with TLS', ['npm-consumers'], async (t) => {
-  const meerkat = [nodePath(20), command];
+  const meerkat = [oldestNodePath, command];
   await installed.run(
     ...meerkat,
     'init',

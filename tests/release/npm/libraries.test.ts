@@ -5,7 +5,7 @@ import { TestEnsemble } from '@meerkat/testing';
 import { type BuildOptions, build } from 'esbuild';
 import { repositoryRoot, runnersPath, temporaryDirectory } from '../../harness/paths.ts';
 import { peerTest } from '../../harness/peers.ts';
-import { consumerPath, nodePath, nodeVersions } from './support/consumers.ts';
+import { consumerPath, oldestNodePath } from './support/consumers.ts';
 import { assertCompilesEmbedding } from './support/embedding.ts';
 import { Project } from './support/project.ts';
 
@@ -21,11 +21,7 @@ const ensemble = await TestEnsemble.start();
 after(() => ensemble.close());
 
 const runtimes = [
-  ...nodeVersions.map((version) => ({
-    name: `Node ${version}`,
-    path: nodePath(version),
-    args: [],
-  })),
+  { name: 'The oldest Node', path: oldestNodePath, args: [] },
   { name: 'Bun', path: consumerPath(`bun-${process.arch}/bin/bun`), args: ['--no-install'] },
   {
     name: 'Deno',
@@ -45,8 +41,8 @@ for (const [format, extension, flags] of [
   ['CommonJS, without flags or transforms', 'cjs', []],
   ['ES modules', 'mjs', ['--experimental-vm-modules']],
 ] as const) {
-  peerTest(`Jest on Node 20 runs tests in ${format}`, ['npm-consumers', 'jest'], async (t) => {
-    const jest = [nodePath(20), ...flags, join(runnersPath, 'node_modules/jest/bin/jest.js')];
+  peerTest(`Jest runs tests in ${format}`, ['jest'], async (t) => {
+    const jest = ['node', ...flags, join(runnersPath, 'node_modules/jest/bin/jest.js')];
     t.diagnostic(`started Jest ${await versionOf(...jest)}`);
     const { stderr } = await project.run(...jest, `--testMatch=**/*.spec.${extension}`);
     assert.match(stderr, /Tests: +1 passed, 1 total/);
@@ -181,7 +177,7 @@ async function bundle({ folder }: Project, entry: string, options: BuildOptions)
     bundle: true,
     minify: true,
     platform: 'node',
-    target: 'node20',
+    target: 'node26',
     ...options,
     metafile: true,
   });

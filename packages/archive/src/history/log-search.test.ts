@@ -4,7 +4,6 @@ import { DiskError } from '@meerkat/engine';
 import { archiveLimits } from '../base/limits.ts';
 import { memoryFile } from '../base/memory-file.ts';
 import { findBoundary } from '../source/find-boundary.ts';
-import { collect } from '../testing/collect.ts';
 import { LogDirectory, type Write } from '../testing/log-directory.ts';
 import { logOf } from '../testing/logged-history.ts';
 import { extendSource } from './extend-source.ts';
@@ -27,7 +26,7 @@ function directoryOf(...logs: number[][]): LogDirectory {
 /** Returns the zxids of the transactions, and a pair for each gap. */
 async function find(disk: LogDirectory, query: Partial<HistoryQuery> = {}) {
   const search = await LogSearch.open(disk.source, new IndexFolder(disk, 'data', 'write'));
-  const results = await collect(search.find({ paths: selectSubtree('/a'), ...query }));
+  const results = await Array.fromAsync(search.find({ paths: selectSubtree('/a'), ...query }));
   return results.map((one) => (isGap(one) ? [one.afterZxid, one.beforeZxid] : one.zxid));
 }
 
@@ -75,7 +74,7 @@ test('the indexes of a source spare a search and a time the other closed logs', 
   const disk = directoryOf([1, 2], [3, 4], [5, 6], [7, 8], [9]);
   const source = { ...disk.source, indexes: new IndexFolder(disk, 'data', 'write') };
   const search = async () =>
-    collect((await LogSearch.open(source)).find({ paths: selectSubtree('/a') }));
+    Array.fromAsync((await LogSearch.open(source)).find({ paths: selectSubtree('/a') }));
   await search();
   disk.scanned.length = 0;
   assert.equal((await search()).length, 9);

@@ -7,7 +7,6 @@ import { findBoundary } from '../source/find-boundary.ts';
 import { loadSnapshot } from '../source/load-snapshot.ts';
 import { lastRecordThrough, readRecords } from '../source/read-records.ts';
 import { SnapshotDecoder } from '../source/snapshot-decoder.ts';
-import { collect } from '../testing/collect.ts';
 import { javaFiles } from '../testing/java-files.ts';
 import { LogDirectory } from '../testing/log-directory.ts';
 import { selectSubtree } from './index/path-selection.ts';
@@ -30,7 +29,7 @@ test('the readers of logs give way within a file when their time is up, and not 
   disk.addLog(Array.from({ length: 100 }, (_, at) => [at + 1, '/a']));
   const { source } = disk;
   const search = (root: string) => async () =>
-    collect((await LogSearch.open(source)).find({ paths: selectSubtree(root) }));
+    Array.fromAsync((await LogSearch.open(source)).find({ paths: selectSubtree(root) }));
   for (const work of [
     () => readRecords(source, { afterZxid: asZxid(0) }, () => {}),
     async () => lastRecordThrough(await source.logs(), Infinity),

@@ -2,7 +2,6 @@ import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { asZxid, OpCode, utf8 } from '@meerkat/protocol';
 import type { Source } from '../source/source.ts';
-import { collect } from '../testing/collect.ts';
 import { javaFiles } from '../testing/java-files.ts';
 import { LogDirectory } from '../testing/log-directory.ts';
 import type { Value } from '../values/value-text.ts';
@@ -15,7 +14,9 @@ import { earliestFoldAcross } from './split-deletion.ts';
 
 async function revisionsIn(source: Source, range: Partial<HistoryQuery> = {}): Promise<Revision[]> {
   const query = { paths: selectSubtree('/'), ...range };
-  const results = await collect(revisions(await LogSearch.open(source), query, ['set', 'delete']));
+  const results = await Array.fromAsync(
+    revisions(await LogSearch.open(source), query, ['set', 'delete']),
+  );
   return results.flatMap((result) => (isGap(result) ? [] : result));
 }
 
@@ -93,7 +94,7 @@ async function folded(...lines: string[]): Promise<string[]> {
       yield { transaction, change: { type, path } } as Revision;
     }
   }
-  const results = await collect(foldDeletions(newestFirst()));
+  const results = await Array.fromAsync(foldDeletions(newestFirst()));
   return results.map((one) =>
     'first' in one
       ? `${one.parent === null ? one.change.path : `below ${one.parent}`}+${one.descendants} from ${one.first.zxid}`

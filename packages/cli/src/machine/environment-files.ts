@@ -16,8 +16,8 @@ export function readEnvironmentFiles(pattern: string): string {
 }
 
 /**
- * Expands the wildcards of glob(7), for which Node 20 has no function. `tinyglobby` takes `(` and
- * `|` for syntax, so it misses files that systemd reads.
+ * Expands the wildcards of glob(7). Node's `globSync` also takes `**`, `{a,b}` and `@(a|b)` for
+ * syntax, so it finds other files than systemd reads.
  */
 export function pathsMatching(pattern: string): string[] {
   if (!/[*?[]/.test(pattern)) return [pattern];

@@ -27,7 +27,7 @@ function install(t: TestContext, folder: string, link: string) {
 const options = { skip: process.platform === 'win32' };
 
 test('the service keeps the links through which Node.js and Meerkat are updated', options, (t) => {
-  const { at, start } = install(t, 'node-v22.13.0', 'node');
+  const { at, start } = install(t, 'node-v26.0.0', 'node');
   const linked = [at('node/bin/node'), at('node/bin/meerkat')];
   assert.deepEqual(serviceCommand(start, []), linked);
   assert.deepEqual(
@@ -43,7 +43,7 @@ test('the service runs the current revision of a snap', options, (t) => {
 });
 
 test('a link in a place that the service cannot rely on is resolved', options, (t) => {
-  const { at, start } = install(t, 'node-v22.13.0', 'home');
-  const real = [start.execPath, at('node-v22.13.0/bin/meerkat')];
+  const { at, start } = install(t, 'node-v26.0.0', 'home');
+  const real = [start.execPath, at('node-v26.0.0/bin/meerkat')];
   assert.deepEqual(serviceCommand(start, [/\/home\/bin\//]), real);
 });

@@ -4,8 +4,8 @@ const listenersBySignal = new WeakMap<AbortSignal, Set<() => void>>();
 /**
  * Calls `listener`, which must not throw, when the signal aborts. Does nothing if it has aborted.
  *
- * All listeners of a signal share one event listener: Node 20 warns of a leak at the eleventh, and
- * the time to add one grows with their number.
+ * All listeners of a signal share one event listener, because the time to add one grows with their
+ * number.
  */
 export function addAbortListener(signal: AbortSignal | undefined, listener: () => void): void {
   if (signal === undefined || signal.aborted) return;

@@ -42,7 +42,7 @@ export function certify(options: CertificateOptions): Certified & { readonly nam
   const cert = sequence(body, ecdsaWithSha256, der(0x03, [0], signature));
   return {
     name,
-    key: privateKey.export({ type: 'pkcs8', format: 'pem' }) as string,
+    key: privateKey.export({ type: 'pkcs8', format: 'pem' }),
     cert: pem('CERTIFICATE', cert),
   };
 }

@@ -2,7 +2,7 @@ import { spawnSync } from 'node:child_process';
 import { type StatsFs, statfsSync } from 'node:fs';
 import { serverLimits } from '../base/limits.ts';
 
-/** The part of `statfs` that describes the space. Older versions of Node.js lack `frsize`. */
+/** The part of `statfs` that describes the space. Node.js 26.0 lacks `frsize`. */
 type Blocks = Pick<StatsFs, 'bsize' | 'blocks' | 'bfree' | 'bavail'> & { readonly frsize?: number };
 
 /**

@@ -5,8 +5,8 @@
  * V8 keeps its four helper threads: with fewer, full collections pause for longer. A larger young
  * generation and a collector on one thread make no measurable difference.
  *
- * The code of elections is not warmed up. `--no-lazy` costs 0.1 s and 20 MB, and helps only on
- * Node.js 20. A rehearsal with simulated ports would make the calls of the real ones polymorphic.
+ * The code of elections is not warmed up. `--no-lazy` costs 0.1 s and 20 MB, and does not help.
+ * A rehearsal with simulated ports would make the calls of the real ones polymorphic.
  */
 import { setFlagsFromString } from 'node:v8';
 import { runInNewContext } from 'node:vm';

@@ -24,9 +24,7 @@ export function unexecutedPlaces(
     const entry = sourceMap.findEntry(lines.length - 1, lines.at(-1)?.length ?? 0);
     return 'originalLine' in entry ? entry.originalLine + 1 : 0;
   };
-  const ranges = functions
-    .flatMap((each) => each.ranges)
-    .flatMap((range) => (range.count === 0 ? splitClass(range, compiled) : []));
+  const ranges = functions.flatMap((each) => each.ranges).filter((range) => range.count === 0);
   ranges.sort((a, b) => a.startOffset - b.startOffset || b.endOffset - a.endOffset);
   const places: Place[] = [];
   let reportedTo = 0;
@@ -46,19 +44,6 @@ export function unexecutedPlaces(
   return places;
 }
 
-/**
- * Splits the range of a class into those of its members. Node.js 20 reports a class without
- * instances as one range, with the comments between its members. Later versions report each member.
- */
-function splitClass(range: Profiler.CoverageRange, compiled: string): Profiler.CoverageRange[] {
-  const code = compiled.slice(range.startOffset, range.endOffset);
-  if (!code.startsWith('class ')) return [range];
-  return [...code.matchAll(classMember)].map(({ 0: member, index }) => {
-    const startOffset = range.startOffset + index;
-    return { startOffset, endOffset: startOffset + member.length, count: 0 };
-  });
-}
-
 /** Returns the number of lines that have a part of a place. */
 export function countLines(places: readonly Place[]): number {
   const lines = new Set<number>();
@@ -68,7 +53,5 @@ export function countLines(places: readonly Place[]): number {
   return lines.size;
 }
 
-/** A field or a method, as the compiler indents it. */
-const classMember = /(?<=^ {4})[^\s/}].*(?:\n {8}.*)*/gm;
 const noCodeAtStart = /^(?:[\s{};]|\/\/.*)+/;
 const codeCharactersMax = 70;

@@ -129,7 +129,7 @@ export class MutationRun {
     const paths = scriptFolders
       .map((folder) => join(this.#packageFolder(folder), script.replace(/ts$/, 'js')))
       .filter(existsSync);
-    const pattern = `--test-name-pattern=^${test.replace(/[\\^$.*+?()[\]{}|]/g, '\\$&')}`;
+    const pattern = `--test-name-pattern=^${RegExp.escape(test)}`;
     let finding = `no test "${test}" of ${script} has run`;
     for (const path of paths) {
       const tap = await runNode(['--test-reporter=tap', pattern, path]);

@@ -39,7 +39,7 @@ export class SeedThread {
       resourceLimits: { maxYoungGenerationSizeMb: 192 },
     });
     let error = new Error('the simulation waits for a promise that never settles');
-    worker.on('error', (thrown) => {
+    worker.on('error', (thrown: Error) => {
       error = thrown;
     });
     worker.on('exit', () => {

@@ -20,7 +20,7 @@ import { findOwnSource } from '../../past/own-files.ts';
 import { checkAgreement } from './checks/agreement.ts';
 import { checkBackup } from './checks/backup.ts';
 import { checkClocks } from './checks/clocks.ts';
-import { checkAcceptsLoss, checkConfiguration, checkNode } from './checks/configuration.ts';
+import { checkAcceptsLoss, checkConfiguration } from './checks/configuration.ts';
 import { checkDataFiles } from './checks/data-files.ts';
 import { checkLogDisk, checkRoom } from './checks/disks.ts';
 import { checkEnsemble } from './checks/ensemble.ts';
@@ -138,7 +138,6 @@ function allChecks(
       ...checkConfiguration(survey, local?.notices ?? null),
       ...checkAcceptsLoss(survey, config?.acceptsLoss === true),
       ...(config ? [...checkSetUp(config), ...checkService(config)] : []),
-      ...checkNode(survey),
     ],
     agreement: () => checkAgreement(members),
     clocks: () => checkClocks(members),

@@ -5,7 +5,6 @@ import { createServer } from 'node:net';
 import { join } from 'node:path';
 import { isVoter, votersOf } from '@meerkat/engine';
 import { errorText } from '@meerkat/protocol';
-import { hasSlowOpenSsl } from '@meerkat/server';
 import type { ChangeOptions } from '../../base/change.ts';
 import { memberChangeLimits } from '../../base/limits.ts';
 import { printNote } from '../../base/run-operation.ts';
@@ -13,7 +12,6 @@ import type { EnsembleRecord } from '../../folder/ensemble-record.ts';
 import { LocalServer, toolsIn } from '../../folder/local-server.ts';
 import { formatRevision } from '../../folder/settings-record.ts';
 import { useVariables } from '../../machine/as-service.ts';
-import { slowTlsText } from '../../machine/node-advice.ts';
 import { findLeader, findOwnServer, findRunningVoters } from '../../machine/running-members.ts';
 import { isActive, systemctl } from '../../machine/service.ts';
 import { asUser } from '../../machine/service-user.ts';
@@ -403,9 +401,9 @@ export class Planner {
   }
 
   *#notes(): Generator<string> {
-    const { ignoredKeys, keysOnlyInOptions, isUpdate } = this.#installation;
+    const { ignoredKeys, keysOnlyInOptions } = this.#installation;
     const { hasNewerFiles } = this.#installation.present;
-    const { id, config } = this.#directory;
+    const { id } = this.#directory;
     for (const key of ignoredKeys) {
       yield `Warning: the change of ${key} has no effect, because the ensemble has this port in server.${id}. Change that line with reconfig in meerkat shell.`;
     }
@@ -413,8 +411,6 @@ export class Planner {
       yield `Warning: only the options of this machine's service have ${keysOnlyInOptions.join(', ')}. Add these keys to each zoo.cfg in the ensemble folder, so that new machines get them.`;
     }
     if (hasNewerFiles) yield 'Note: this machine keeps its certificates, which are newer.';
-    if (!isUpdate && config.listener.secure && hasSlowOpenSsl())
-      yield `Note: ${slowTlsText('this machine')}.`;
   }
 
   #refuse(reason: string): never {

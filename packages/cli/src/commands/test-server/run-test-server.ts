@@ -32,10 +32,8 @@ export interface TestServerOptions {
  * @returns the exit code: 0 when it was stopped, 1 when it could not start
  */
 export async function runTestServer(options: TestServerOptions): Promise<number> {
-  let end: () => void = () => {};
-  const ended = new Promise<void>((resolve) => {
-    end = resolve;
-  });
+  const { promise: ended, resolve } = Promise.withResolvers<void>();
+  const end = (): void => resolve();
   // First, because the parent may exit during the start.
   watchParent(end, options.parent ?? findNpxParent());
   for (const signal of ['SIGTERM', 'SIGINT', 'SIGHUP'] as const) process.once(signal, end);

@@ -64,7 +64,6 @@ export class Claims {
     // its own.
     const isMarked = record.isFinal || (record !== noRecord && record.address === ownAddress);
     const isOwner = (record.owner ?? ensemble.myId) === ensemble.myId;
-    // Node.js 20 makes a new shape for each `{ ...identity, more }`, which slows all its readers.
     return Object.assign(identityOf(record), {
       // Files that were copied from another member, or changed outside of their ensemble, may begin
       // an ensemble with other ids.

@@ -75,7 +75,6 @@ const descriptions: Readonly<Record<string, string>> = {
   meerkat_state: 'Always 1. The label has the state of the server.',
   meerkat_sync_overdue_seconds: 'Duration of a sync that is overdue and has not ended; else 0.',
   meerkat_tls_reload_failed: '1 if changed certificates could not be loaded.',
-  meerkat_tls_slow_openssl: '1 if a newer Node.js would make TLS markedly faster.',
   process_cpu_seconds_total: 'Processor time of all threads.',
   process_max_fds: 'Limit of open files and sockets.',
   process_open_fds: 'Open files and sockets.',

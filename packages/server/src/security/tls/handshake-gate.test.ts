@@ -34,7 +34,7 @@ async function setUp(t: TestContext, bytesMax: number) {
   t.after(() => secured.destroy());
   const seen: string[] = [];
   guard.on('too long', () => seen.push('too long'));
-  secured.on('secure', () => seen.push('secure')).on('data', (bytes) => seen.push(`${bytes}`));
+  secured.on('secure', () => seen.push('secure')).on('data', (bytes) => seen.push(String(bytes)));
   await once(guard, 'waiting');
   return { client, secured, gate, guard, seen };
 }

@@ -20,12 +20,6 @@ export function tlsMetrics(
   return [
     ...handshakes,
     ['meerkat_tls_reload_failed', endpoints.some((endpoint) => endpoint.hasReloadFailed) ? 1 : 0],
-    ['meerkat_tls_slow_openssl', hasSlowOpenSsl() ? 1 : 0],
     ['meerkat_certificate_expires_seconds', Math.floor(remainingMs / 1000)],
   ];
-}
-
-/** Whether Node.js has OpenSSL 3.0, whose handshakes take twice as long as those of 3.5. */
-export function hasSlowOpenSsl(): boolean {
-  return process.versions.openssl.startsWith('3.0.');
 }

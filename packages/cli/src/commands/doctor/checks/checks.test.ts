@@ -11,7 +11,7 @@ import type { Survey, SurveyedMember } from '../probes/survey.ts';
 import { checkAgreement } from './agreement.ts';
 import { checkBackup } from './backup.ts';
 import { checkClocks } from './clocks.ts';
-import { checkConfiguration, checkNode } from './configuration.ts';
+import { checkConfiguration } from './configuration.ts';
 import { checkLogDisk, checkRoom } from './disks.ts';
 import { checkEnsemble } from './ensemble.ts';
 import { type Finding, lacksWord } from './finding.ts';
@@ -249,16 +249,6 @@ test("a store on the disk of the member's data is a warning, except on one machi
     ['warning', 'ok'],
   );
   for (const finding of findings) assert.match(finding?.measured ?? '', /same file system/);
-});
-
-test('members whose Node.js is slow with TLS are named, without a warning', () => {
-  assert.deepEqual(checkNode(surveyOf({}, {}, {})), []);
-  const [finding, ...others] = checkNode(surveyOf({ hasSlowTls: true }, {}, { hasSlowTls: true }));
-  assert.deepEqual([finding?.level, others], ['ok', []]);
-  assert.match(
-    finding?.measured ?? '',
-    /Node.js of server.1, server.3 has OpenSSL 3.0.*24 or later/,
-  );
 });
 
 test('lines are reported if Curator would take only some members from them', () => {

@@ -4,7 +4,6 @@ import type { ConfigurationNotice } from '@meerkat/server';
 import { compareSettings } from '@meerkat/server/members';
 import { hiddenFromCurator } from '@meerkat/server/offline';
 import { curatorText } from '../../../admin/curator-text.ts';
-import { slowTlsText } from '../../../machine/node-advice.ts';
 import type { Survey } from '../probes/survey.ts';
 import { critical, type Finding, lacksWord, namesOf, ok, orOk, warning } from './finding.ts';
 
@@ -57,12 +56,6 @@ export function checkAcceptsLoss({ members, ownId }: Survey, isInFile: boolean):
       'Remove it unless you can throw the data away.',
     ),
   ];
-}
-
-/** Names the members that a newer Node.js would speed up. Nothing is at risk, so that is ok. */
-export function checkNode({ members }: Survey): Finding[] {
-  const slow = members.filter(({ hasSlowTls }) => hasSlowTls);
-  return slow.length === 0 ? [] : [ok(slowTlsText(namesOf(slow)))];
 }
 
 function* wrongIds({ members, own, ownId }: Survey): Generator<Finding> {

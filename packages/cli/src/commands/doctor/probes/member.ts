@@ -22,8 +22,6 @@ export interface MemberAnswers {
   readonly waitText: string | null;
   /** Whether it has told that it runs with `acceptLossAutomatically`. */
   readonly acceptsLoss: boolean;
-  /** Whether it has told that it uses TLS with a slow OpenSSL. */
-  readonly hasSlowTls: boolean;
   readonly version: string | null;
   readonly zxid: number | null;
   /** The size of its data; 0 if it has not told. */
@@ -53,7 +51,6 @@ export const notAsked: MemberAnswers = {
   failure: null,
   waitText: null,
   acceptsLoss: false,
-  hasSlowTls: false,
   version: null,
   zxid: null,
   dataBytes: 0,
@@ -100,7 +97,6 @@ export async function askMember(
     failure: null,
     waitText: /^Waiting: (.*)$/m.exec(summary)?.[1] ?? null,
     acceptsLoss: figures.get('meerkat_accepts_loss') === 1,
-    hasSlowTls: figures.get('meerkat_tls_slow_openssl') === 1,
     version,
     zxid,
     dataBytes: figures.get('meerkat_data_bytes') ?? figures.get('approximate_data_size') ?? 0,
