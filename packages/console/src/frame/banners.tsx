@@ -45,7 +45,7 @@ function Outage({ cluster }: { cluster: Cluster }) {
   const sinceMs = cluster.health.leaderlessSinceMs;
   return (
     <Notice tone="critical">
-      <strong>{headline}</strong> {detail}{' '}
+      <strong>{headline}</strong> <Prose text={detail} />{' '}
       {sinceMs !== null &&
         t('Reads below are from {time}.', { time: formatMoment(sinceMs, cluster.nowMs) })}
     </Notice>

@@ -10,7 +10,7 @@ import { language, t } from '../language/translate.ts';
 import { Choice } from '../widgets/buttons.tsx';
 import { Empty, Facts, ScreenHeading } from '../widgets/layout.tsx';
 import { Notice } from '../widgets/status.tsx';
-import { ConsoleLink } from '../widgets/values.tsx';
+import { ConsoleLink, Prose } from '../widgets/values.tsx';
 import { Comparison } from './comparison.tsx';
 import { Role, toneOf } from './role.tsx';
 import { Settings } from './settings.tsx';
@@ -41,7 +41,8 @@ export function MemberScreen({ cluster }: { cluster: Cluster }) {
         }
         note={
           <>
-            {stopText(member, language.value).sentence} <TryOnCopy members={members} />
+            <Prose text={stopText(member, language.value).sentence} />{' '}
+            <TryOnCopy members={members} />
           </>
         }
         actions={
@@ -57,7 +58,9 @@ export function MemberScreen({ cluster }: { cluster: Cluster }) {
       />
       {problem && (
         <Notice tone={toneOf(member)}>
-          <strong>{problem}</strong>
+          <strong>
+            <Prose text={problem} />
+          </strong>
         </Notice>
       )}
       <MemberFacts member={member} />

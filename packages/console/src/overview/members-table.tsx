@@ -65,7 +65,7 @@ function role(member: ClusterMember) {
 function stopAdvice(member: ClusterMember) {
   const { short, sentence } = stopText(member, language.value);
   return (
-    <span title={sentence}>
+    <span title={sentence.replaceAll('`', '')}>
       <Status tone={member.stop.safe ? 'ok' : 'critical'}>{short}</Status>
     </span>
   );

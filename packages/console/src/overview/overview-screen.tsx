@@ -15,6 +15,7 @@ import { TryOnCopy } from '../member/try-on-copy.tsx';
 import { CopyButton } from '../widgets/copy-button.tsx';
 import { Icon } from '../widgets/icon.tsx';
 import { Notice } from '../widgets/status.tsx';
+import { Prose } from '../widgets/values.tsx';
 import { Backup } from './backup.tsx';
 import { EnsembleDiagram } from './ensemble-diagram.tsx';
 import { Events, RecentElection } from './events.tsx';
@@ -39,7 +40,9 @@ export function OverviewScreen({ cluster }: { cluster: Cluster }) {
               <Icon name={level} />
               {headline}
             </h1>
-            <p>{detail}</p>
+            <p>
+              <Prose text={detail} />
+            </p>
             <RecentElection cluster={cluster} />
             <div class="connect-string">
               <code>{connectString}</code>
@@ -54,12 +57,20 @@ export function OverviewScreen({ cluster }: { cluster: Cluster }) {
           <StepDown cluster={cluster} />
         </div>
       </div>
-      {loss !== null && <Notice tone="warning">{loss}</Notice>}
-      {dropped !== null && <Notice tone="warning">{dropped}</Notice>}
+      {loss !== null && (
+        <Notice tone="warning">
+          <Prose text={loss} />
+        </Notice>
+      )}
+      {dropped !== null && (
+        <Notice tone="warning">
+          <Prose text={dropped} />
+        </Notice>
+      )}
       <Backup cluster={cluster} />
       {healthFindings(cluster, language.value).map((finding) => (
         <Notice key={finding.text} tone={finding.level}>
-          {findingText(finding, language.value)}
+          <Prose text={findingText(finding, language.value)} />
         </Notice>
       ))}
       {cluster.heavyClients?.map((cost) => (
@@ -68,7 +79,7 @@ export function OverviewScreen({ cluster }: { cluster: Cluster }) {
           tone="info"
           action={<a href={linkTo('clients', { tab: 'costs' })}>{t('Costs')}</a>}
         >
-          {busyClientText(cost, language.value)}
+          <Prose text={busyClientText(cost, language.value)} />
         </Notice>
       ))}
       <Charts

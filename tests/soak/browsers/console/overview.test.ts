@@ -1,3 +1,4 @@
+import assert from 'node:assert/strict';
 import type { Cluster } from '@meerkat/api';
 import { peerTest } from '../../../harness/peers.ts';
 import { watchedServer } from '../../../support/archive/supervised-backup.ts';
@@ -46,5 +47,29 @@ peerTest('a critical limit has a banner on the other screens', ['chromium'], asy
   });
   await page.getByRole('link', { name: 'Clients' }).first().click();
   await see(page.locator('.notice.critical'), /The server serves\. A limit is near: disk space\./);
+  await page.unrouteAll({ behavior: 'ignoreErrors' });
+});
+
+peerTest('the commands in the texts of the health are set as code', ['chromium'], async (t) => {
+  const { url } = await watchedServer(t, {});
+  const page = await openPage(t, `${url}/ui/`);
+  await page.route('**/api/v1/cluster', async (route) => {
+    const cluster = (await (await route.fetch()).json()) as Cluster;
+    const list = { kind: 'childList', level: 'warning', used: 80, max: 100, path: '/q' };
+    const limits = [{ ...list, children: 5000 }];
+    const members = cluster.members.map((member) => ({
+      ...member,
+      stop: { safe: false, reason: 'noEvidence', missing: ['zk2'] },
+    }));
+    const health = { ...cluster.health, level: 'critical', access: 'noUsers' };
+    await route.fulfill({ json: { ...cluster, level: 'critical', health, limits, members } });
+  });
+  await see(page.locator('.health p code'), /^meerkat folder update$/);
+  await see(page.locator('.notice.warning code'), /^meerkat shell setquota -n <limit> \/q$/);
+  assert.doesNotMatch((await page.locator('body').textContent()) ?? '', /`/);
+  await page.locator('.ensemble table a').first().click();
+  await see(page.locator('code', { hasText: 'meerkat doctor' }), /^meerkat doctor$/);
+  await see(page.locator('.notice.critical code'), /^meerkat folder update$/);
+  assert.doesNotMatch((await page.locator('body').textContent()) ?? '', /`/);
   await page.unrouteAll({ behavior: 'ignoreErrors' });
 });
