@@ -73,6 +73,7 @@ export async function changeSettings(
 
 /**
  * Parses further members. They get no id that was used: its directory or machine may have its data.
+ * A host such as `zk5` gets the id 5 if it can, so that its directory has its name.
  *
  * @param others the members whose ports they must not have
  */
@@ -84,6 +85,8 @@ export function newMembers(
   others: readonly Member[] = members,
 ): Member[] {
   let id = Math.max(...[...members, ...former].map((member) => member.id)) + 1;
+  const named = Number(/^zk(\d\d?)(?:[.:]|$)/i.exec(text)?.[1]);
+  if (named > id) id = named;
   while (existsSync(folder.member(id))) id++;
   const [first] = members as [Member];
   const { adopted, clientPort, quorumPort, electionPort, adminPort = 8080 } = first;

@@ -316,6 +316,15 @@ test('a replacement at the same address waits for the member, and keeps the list
   await ensemble.assertMembers([1, 2, 3]);
 });
 
+test('a host with the name of a directory gets that one, unless its id may have been used', async (t) => {
+  const ensemble = await created(t);
+  await ensemble.change.replace(1, 'zk5');
+  await ensemble.assertMembers([2, 3, 5], []);
+  assert.ok(ensemble.folder.hasMember(5) && !ensemble.folder.hasMember(4));
+  await ensemble.change.add('zk1', true);
+  await ensemble.assertMembers([2, 3, 5], [6]);
+});
+
 test('applications get only the observers, and an observer is replaced by one', async (t) => {
   const ensemble = await created(t);
   for (const host of ['zk4', 'zk5']) await ensemble.change.add(host, true);
