@@ -179,14 +179,15 @@ groups:
             docs/guides/monitoring.md#a-client-takes-too-much
 
       - alert: MeerkatChildListAlmostTooLong
-        expr: max by (job) (meerkat_largest_child_list_bytes / meerkat_max_buffer_bytes) > 0.7
+        expr: max by (job) (meerkat_largest_unaccepted_child_list_bytes / meerkat_max_buffer_bytes) > 0.7
         for: 5m
         labels: { severity: warning }
         annotations:
           summary: "A child list of {{ $labels.job }} will soon be too long for clients. meerkat status names it."
           runbook: >-
             Often the znode is a queue that no client empties. Delete children, or raise
-            jute.maxbuffer in the clients and on the members.
+            jute.maxbuffer in the clients and on the members. If the size is intended, accept it
+            with meerkat shell setquota -n <limit> <path>.
 
       - alert: MeerkatEpochAlmostOver
         expr: min by (job) (meerkat_epoch_transactions_left / meerkat_epoch_transactions_max) < 0.1

@@ -157,11 +157,19 @@ peerTest('a standalone server is described with its limits and files', [], async
     await Promise.all(names.map((name) => zk.create(`/wide/${name}${name}`)));
     await zk.create('/zookeeper/quota/wide/zookeeper_limits', 'count=500,bytes=-1');
     const wide = { ...list, path: '/wide', used: 144_000 };
+    const untilAlertSees = (bytes: number) =>
+      until(`the figure of the alert is ${bytes}`, async () => {
+        const text = await (await fetch(`${url}/metrics`)).text();
+        return text.includes(`\nmeerkat_largest_unaccepted_child_list_bytes ${bytes}\n`);
+      });
     assert.deepEqual(await listOf(), wide);
+    await untilAlertSees(wide.used);
     await setQuota(5000);
     assert.equal((await listOf())?.path, '/tasks', 'the accepted list hides no other');
+    await untilAlertSees(list.used);
     await zk.delete(`/tasks/${names[0]}`);
     assert.deepEqual(await listOf(), { ...wide, level: 'ok' });
+    await untilAlertSees(0);
     await zk.create(`/tasks/${names[0]}`);
   });
 

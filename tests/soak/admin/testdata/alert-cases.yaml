@@ -233,8 +233,9 @@ tests:
         exp_samples: [{labels: '{job="bad"}', value: 1}, {labels: '{job="heap"}', value: 1}, {labels: '{job="data"}', value: 1}, {labels: '{job="acl"}', value: 1}]
   - interval: 1m
     input_series:
-      - {series: 'meerkat_largest_child_list_bytes{job="bad"}', values: '80x30'}
-      - {series: 'meerkat_largest_child_list_bytes{job="good"}', values: '50x30'}
+      - {series: 'meerkat_largest_unaccepted_child_list_bytes{job="bad"}', values: '80x30'}
+      - {series: 'meerkat_largest_unaccepted_child_list_bytes{job="good"}', values: '50x30'}
+      - {series: 'meerkat_largest_child_list_bytes{job="good"}', values: '80x30'}
       - {series: 'meerkat_max_buffer_bytes{job="bad"}', values: '100x30'}
       - {series: 'meerkat_max_buffer_bytes{job="good"}', values: '100x30'}
     promql_expr_test:

@@ -1,5 +1,3 @@
-import type { NodeId, Replica } from '@meerkat/engine';
-import { utf8 } from '@meerkat/protocol';
 import { conf } from '../../four-letter-words/machine-words.ts';
 import { notes } from '../../four-letter-words/monitor-word.ts';
 import { srvr } from '../../four-letter-words/status-words.ts';
@@ -9,6 +7,7 @@ import type { MemberFacts } from '../../members/member-facts.ts';
 import type { AdminContext } from '../access/admin-context.ts';
 import { auditCommand, requireSuperuser } from '../access/operator-actions.ts';
 import { isLoopback, type Visitor } from '../base/visitor.ts';
+import { hasCountQuota } from '../sampling/count-quota.ts';
 import { LeaderChanger, type NewLeader } from './change-leader.ts';
 import { levelOf, type WideParent } from './cluster-limits.ts';
 
@@ -87,13 +86,4 @@ export class ClusterAnswers {
       throw error;
     }
   }
-}
-
-/** Whether a znode has a quota of its own for the number of znodes, and keeps it. */
-function hasCountQuota({ znodes, quotas }: Replica['state']['tree'], node: NodeId): boolean {
-  const path = utf8(znodes.pathOf(node));
-  const root = quotas.rootOf(path, 0, path.length);
-  const limits = root?.path.length === path.length ? quotas.limitsOf(root) : undefined;
-  if (limits === undefined) return false;
-  return znodes.allChildrenCount(node) < Math.max(limits.count, limits.countHardLimit);
 }

@@ -4,6 +4,7 @@ import { serverMetrics } from '../../four-letter-words/monitor-word.ts';
 import type { ServerView } from '../../four-letter-words/server-view.ts';
 import type { WordContext } from '../../four-letter-words/word-context.ts';
 import type { SampledSummary } from '../base/sample.ts';
+import { hasCountQuota } from './count-quota.ts';
 import { ackTimes, servingLearners, totalOf } from './member-figures.ts';
 import type { Total } from './recent-averages.ts';
 import type { StallMonitor } from './stall-monitor.ts';
@@ -27,10 +28,13 @@ export function sampledNumbers(
   numbers.meerkat_busy_seconds_total = performance.eventLoopUtilization().active / 1000;
   numbers.meerkat_longest_stall_seconds = stalls.max / 1000;
   numbers.meerkat_max_buffer_bytes = config.limits.frameBytesMax;
-  const list = state.tree.znodes.largestChildList();
+  const { tree } = state;
+  const list = tree.znodes.largestChildList();
   if (list !== null) {
     numbers.meerkat_largest_child_list_bytes = list.bytes;
     numbers.meerkat_largest_child_list_znodes = list.children;
+    const other = tree.znodes.largestChildList(({ node }) => hasCountQuota(tree, node));
+    numbers.meerkat_largest_unaccepted_child_list_bytes = other?.bytes ?? 0;
   }
   if (config.ensemble !== null && replica.member !== null) {
     const max = config.ensemble.epochTransactionsMax;

@@ -298,6 +298,13 @@ test("the backup's age and restore test have the server's level, but not its los
   expect(await beside({}, findings), /^critical the archiver/, /store ends/, /^critical.*failed/);
 });
 
+test('the doctor gives no remedy for a child list that the server has accepted', async () => {
+  const remedyAt = async (level: string) =>
+    (await beside({ limits: [{ kind: 'childList', level }] }, checkSizes(tree, 1000)))[1]?.remedy;
+  assert.equal(await remedyAt('ok'), null);
+  assert.match((await remedyAt('warning')) ?? '', /^Split it/);
+});
+
 test("the child list and the zxid counter have the server's level, if it has one", async () => {
   const limits = [
     { kind: 'childList', level: 'ok' },

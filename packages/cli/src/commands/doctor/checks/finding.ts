@@ -9,6 +9,8 @@ export interface Finding {
   readonly remedy: string | null;
   /** Returns the server's level for the same matter, if its health covers that. */
   readonly levelIn?: LevelIn;
+  /** Whether an operator can accept the matter. It needs no remedy if the server finds it ok. */
+  readonly isAcceptable?: boolean;
 }
 
 type LevelIn = (health: Cluster) => Level | undefined;
@@ -24,7 +26,8 @@ export function assessed(finding: Finding, levelIn: LevelIn): Finding {
 /** A problem that the server assesses has the server's level. The doctor's own is the fallback. */
 export function withLevelOf(health: Cluster, finding: Finding): Finding {
   if (finding.remedy === null) return finding;
-  return { ...finding, level: finding.levelIn?.(health) ?? finding.level };
+  const level = finding.levelIn?.(health) ?? finding.level;
+  return level === 'ok' && finding.isAcceptable ? ok(finding.measured) : { ...finding, level };
 }
 
 /** For `assessed`: the level of a limit. */

@@ -14,9 +14,7 @@ export function checkSizes(tree: TreeFigures | null, frameBytesMax: number): Fin
     const report = share <= thresholds.sizeCriticalShare ? warning : worst;
     return report(measured, 'Split it, or raise jute.maxbuffer on all servers and clients.');
   };
-  return [
-    check('value', tree.largestValue),
-    // Only a client that lists that znode can fail.
-    assessed(check('list of children', tree.largestList, warning), ofLimit('childList')),
-  ];
+  // Only a client that lists that znode can fail.
+  const list = { ...check('list of children', tree.largestList, warning), isAcceptable: true };
+  return [check('value', tree.largestValue), assessed(list, ofLimit('childList'))];
 }
