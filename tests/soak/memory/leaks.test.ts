@@ -53,7 +53,7 @@ for (const [kind, batch, leak] of leaks) {
     await until('the leader names the member', () => /of server 1 has no room/.test(leader.log));
     await assertOthersContinue(t, small);
     await until('status warns', async () =>
-      /of its quota.*of server\.1 is \d+ % full/s.test((await status()).stdout),
+      /of the memory quota.*of server\.1 is \d+ % full/s.test((await status()).stdout),
     );
     assertWithinCap(t, small);
 

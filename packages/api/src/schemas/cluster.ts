@@ -65,7 +65,7 @@ export const ClusterQuota = Type.Object({
   isFull: Type.Optional(Type.Boolean({ description: 'Present while it refuses writes' })),
   largestSubtree: Type.Optional(
     Type.String({
-      description: 'Its path, if the data nears its quota and the visitor can read it',
+      description: 'Its path, if the data nears the memory quota and the visitor can read it',
     }),
   ),
 });
@@ -78,7 +78,7 @@ export const MemberMemory = Type.Object({
   level: Level,
   used: Type.Number({ description: 'An estimate, bytes' }),
   max: Type.Number(),
-  refusalBytes: Type.Number({ description: 'The quota that follows from `max`' }),
+  refusalBytes: Type.Number({ description: 'The memory quota that follows from `max`' }),
 });
 export type MemberMemory = Static<typeof MemberMemory>;
 

@@ -47,7 +47,7 @@ export const Znode = Type.Object({
   stat: ZnodeStat,
   kind: Type.Enum(['persistent', 'ephemeral', 'container', 'ttl']),
   permissions: Type.String({ description: 'The letters of "cdrwa" that the visitor has' }),
-  quota: nullable(Quota, 'The quota that covers the znode'),
+  quota: nullable(Quota, 'The znode quota that covers the znode'),
   zxid: HexId,
 });
 export type Znode = Static<typeof Znode>;

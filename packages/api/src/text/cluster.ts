@@ -116,12 +116,12 @@ function refusalText(quota: ClusterQuota, language: Language): string | null {
   if (!isFull) return null;
   return {
     data: {
-      en: `Writes are refused: the data has filled its quota${path ? `, and its largest subtree is ${path}` : ''}.`,
-      zh: `写入被拒绝：数据已占满配额${path ? `，最大的子树是 ${path}` : ''}。`,
+      en: `Writes are refused: the data has filled the memory quota${path ? `, and its largest subtree is ${path}` : ''}.`,
+      zh: `写入被拒绝：数据已占满内存配额${path ? `，最大的子树是 ${path}` : ''}。`,
     },
     acl: {
-      en: 'Writes with new ACLs are refused: the distinct ACLs have filled their quota.',
-      zh: '带有新 ACL 的写入被拒绝：不同的 ACL 已占满配额。',
+      en: 'Writes with new ACLs are refused: the distinct ACLs have filled their memory quota.',
+      zh: '带有新 ACL 的写入被拒绝：不同的 ACL 已占满其内存配额。',
     },
   }[kind][language];
 }
@@ -149,8 +149,8 @@ const limitNames = {
   disk: { en: 'disk space', zh: '磁盘空间' },
   childList: { en: 'the size of a child list', zh: '子节点列表的大小' },
   epoch: { en: 'the transactions of this epoch', zh: '当前纪元的事务数' },
-  data: { en: 'the quota of the data', zh: '数据配额' },
-  acl: { en: 'the quota of the ACLs', zh: 'ACL 配额' },
+  data: { en: 'the memory quota', zh: '内存配额' },
+  acl: { en: 'the memory quota of the ACLs', zh: 'ACL 的内存配额' },
   memory: { en: 'memory', zh: '内存' },
   heap: { en: 'the heap', zh: '堆' },
 } as const;
@@ -373,22 +373,22 @@ export function quotaText(
   const { usage, advice } = {
     data: {
       usage: {
-        en: `The data has ${size}, which is ${percent} % of its quota of ${quota}.`,
-        zh: `数据大小为 ${size}，占配额 ${quota} 的 ${percent}%。`,
+        en: `The data has ${size}, which is ${percent} % of the memory quota of ${quota}.`,
+        zh: `数据大小为 ${size}，占内存配额 ${quota} 的 ${percent}%。`,
       },
       advice: {
         en: 'Above it, writes that add data are refused.',
-        zh: '超过配额后将拒绝增加数据的写入。',
+        zh: '超过内存配额后将拒绝增加数据的写入。',
       },
     },
     acl: {
       usage: {
-        en: `The distinct ACLs have ${size}, which is ${percent} % of their quota of ${quota}.`,
-        zh: `不同 ACL 的大小为 ${size}，占配额 ${quota} 的 ${percent}%。`,
+        en: `The distinct ACLs have ${size}, which is ${percent} % of their memory quota of ${quota}.`,
+        zh: `不同 ACL 的大小为 ${size}，占其内存配额 ${quota} 的 ${percent}%。`,
       },
       advice: {
         en: 'Above it, new ACLs are refused.',
-        zh: '超过配额后将拒绝新的 ACL。',
+        zh: '超过内存配额后将拒绝新的 ACL。',
       },
     },
   }[kind];

@@ -47,7 +47,7 @@ export class MemoryWatch implements TimerListener {
       'data-quota',
       share,
       levels.warning,
-      'the data nears its quota, above which writes that add data are refused: see meerkat status',
+      'the data nears the memory quota, above which writes that add data are refused: see meerkat status',
     );
     warn(
       'memory',

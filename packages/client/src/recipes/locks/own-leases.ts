@@ -55,7 +55,7 @@ export class OwnLeases {
     this.#cancelWarning();
     this.#cancelWarning = () => {};
     if (this.#waiters === 0 || this.#paths.size === 0) return;
-    const message = `A call waits for a lease of ${this.#parent} that its own client has not released. If the same task has that lease, it waits for ever: release it first, use a ReentrantMutex, or pass timeoutMs`;
+    const message = `A call waits for a lock of ${this.#parent} that its own client has not released. If the same task holds that lock, it waits for ever: release it first, use a ReentrantMutex, or pass timeoutMs`;
     this.#cancelWarning = warnLater(this.#zk, 'ownLease', message);
   }
 }

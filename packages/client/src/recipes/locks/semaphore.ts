@@ -67,9 +67,9 @@ export class Semaphore implements Acquirable {
    * @throws like `acquire`; BadArgumentsError if `count` is greater than `leasesMax`
    */
   acquireMany(count: number, options: WaitOptions = {}): Promise<Lease[]> {
-    const unfinished = `No lease of semaphore ${this.path} was acquired`;
+    const unfinished = `Semaphore ${this.path} was not acquired`;
     const attempt = async (signal: AbortSignal): Promise<Lease[]> => {
-      validateCount(`acquire leases of ${this.path}`, 'count', count, this.#options.leasesMax);
+      validateCount(`acquire semaphore ${this.path}`, 'count', count, this.#options.leasesMax);
       // Only the holder of the mutex waits for free leases, so no client overtakes another.
       const { data, acl } = this.#options;
       const node = { parent: childPath(this.path, 'locks'), name: 'lock-', data, acl };

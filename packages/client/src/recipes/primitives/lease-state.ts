@@ -76,7 +76,7 @@ export class LeaseState {
   lose(reason: string, cause?: unknown): void {
     if (this.#isOver) return;
     this.release();
-    const message = `The lease ${this.#path} was lost: ${reason}`;
+    const message = `The lock ${this.#path} was lost: ${reason}`;
     this.#controller.abort(new LeaseLostError(message, { cause }));
   }
 

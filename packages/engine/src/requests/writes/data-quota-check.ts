@@ -62,7 +62,7 @@ function refuse({ state }: WriteContext, kind: QuotaKind): string {
   const quota = state.quotas[kind];
   quota.refusedCount++;
   const server = state.config.ensemble === null ? 'this server' : `server ${quota.serverId}`;
-  const size = `its quota is ${Math.round(quota.bytesMax / 1e6)} MB`;
+  const size = `its memory quota is ${Math.round(quota.bytesMax / 1e6)} MB`;
   return kind === 'acl'
     ? `the heap of ${server} has no room for another distinct ACL: ${size}. Delete znodes, or raise --max-old-space-size in NODE_OPTIONS`
     : `the memory of ${server} has no room for more data: ${size}. Delete znodes, or give it more memory`;

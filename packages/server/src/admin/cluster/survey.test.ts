@@ -265,8 +265,8 @@ test('refused writes are the headline, and only while the quota is full', () => 
     return summaryText({ ...clusterOf(survey), quotas }, 'en').headline;
   };
   const refusal =
-    'Writes are refused: the data has filled its quota, and its largest subtree is /q. All 3 members serve.';
-  const near = 'All 3 members serve. A limit is near: the quota of the data.';
+    'Writes are refused: the data has filled the memory quota, and its largest subtree is /q. All 3 members serve.';
+  const near = 'All 3 members serve. A limit is near: the memory quota.';
   assert.deepEqual(
     [headlineAt(995, 1), headlineAt(1001, 0), headlineAt(995, 0), headlineAt(900, 1)],
     [refusal, refusal, near, near],

@@ -42,7 +42,7 @@ const explanations: Readonly<Record<number, (path: string, command?: string) => 
   [ErrorCode.invalidAcl]: (path) =>
     `The ACL for ${path} is not valid. Write it like world:anyone:r, or auth::cdrwa after addauth. Put data with spaces in quotes.`,
   [ErrorCode.quotaExceeded]: (path) =>
-    `${path} would exceed a quota. If \`${commandLine(['status'])}\` does not name it, it is that of a subtree: see listquota.`,
+    `${path} would exceed a quota. If \`${commandLine(['status'])}\` does not name the memory quota, it is a znode quota: see listquota.`,
   [ErrorCode.notReadOnly]: () =>
     'This server has no leader and only serves reads. Try again later.',
 };
