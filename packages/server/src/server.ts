@@ -159,11 +159,8 @@ export class Server implements RunningServer {
     const listener = new ClientListener(config.listener, network, clock, log, this.#tls, clients);
     this.#listener = listener;
     this.#placement = createPlacement(config.listener.ioThreads, { network, listener, clock, log });
-    this.#peers = new NodePeerNetwork(
-      config.peers.keepAlive,
-      () => this.#turn.scheduleEnd(),
-      security.members,
-    );
+    const endTurn = (): void => this.#turn.scheduleEnd();
+    this.#peers = new NodePeerNetwork(config.peers.keepAlive, endTurn, security.members);
     this.replica = this.#createReplica();
     this.#blocks = this.#createBlocks();
     const warningMs = config.replica.txnLog.fsyncWarningThresholdMs;
@@ -197,7 +194,8 @@ export class Server implements RunningServer {
       portDescriptors: perHttpPort,
       wait: () => this.#describeWait(),
       clock: this.#clock,
-      endTurn: () => this.#turn.scheduleEnd(),
+      endTurn,
+      checkMemory: () => this.#memoryWatch.onWork(),
       stopServing: () => this.#stopServing(),
       restart: () => this.#reload('restored'),
     });

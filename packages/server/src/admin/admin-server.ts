@@ -174,7 +174,7 @@ export class AdminServer {
     const { config, log, clock } = this.#context;
     const startMs = clock.monotonicMs();
     const local = config.admin.localSuperuser ? new LocalSuperuser(config, log) : null;
-    const thread = new AdminThread(this.#settings(local), this.#answers, log);
+    const thread = new AdminThread(this.#settings(local), this.#answers, this.#context);
     this.#thread = thread;
     this.publishMembers();
     this.publishBlocked(this.#blocked);

@@ -1,6 +1,7 @@
 import { Worker } from 'node:worker_threads';
 import type { Log } from '../logging/log.ts';
 import { sourceTrace } from '../logging/source-trace.ts';
+import type { ServerParts } from './access/admin-context.ts';
 import type { Queries, RouteAnswers } from './answers.ts';
 import type { AdminSettings } from './base/admin-settings.ts';
 import { adminLimits } from './base/limits.ts';
@@ -8,6 +9,8 @@ import type { ToAdmin, ToMain } from './channel/messages.ts';
 import type { Notices } from './channel/notices.ts';
 import { QueryRunner } from './channel/query-runner.ts';
 import type { ListenResult } from './channel/server-queries.ts';
+
+type Parts = Pick<ServerParts, 'log' | 'checkMemory'>;
 
 /** One admin thread, from its start to its end. None of its errors reach the main thread. */
 export class AdminThread {
@@ -19,7 +22,7 @@ export class AdminThread {
   #missedBeats = 0;
   #isStuck = false;
 
-  constructor(settings: AdminSettings, answers: RouteAnswers, log: Log) {
+  constructor(settings: AdminSettings, answers: RouteAnswers, parts: Parts) {
     this.#worker = new Worker(new URL(import.meta.resolve('#admin-worker')), {
       name: 'admin',
       workerData: settings,
@@ -44,7 +47,7 @@ export class AdminThread {
       const pong = (): void => {
         this.#missedBeats = 0;
       };
-      this.#answerQueries({ ...answers, onListening, pong, log: logAnswer(log) }, log);
+      this.#answerQueries({ ...answers, onListening, pong, log: logAnswer(parts.log) }, parts);
     });
   }
 
@@ -73,11 +76,18 @@ export class AdminThread {
     clearTimeout(deadline);
   }
 
-  #answerQueries(answers: Queries, log: Log): void {
+  #answerQueries(answers: Queries, { log, checkMemory }: Parts): void {
     const runner = new QueryRunner<Queries>(answers, {
       send: (message) => this.#worker.postMessage(message),
       nowMs: () => performance.now(),
-      schedule: (run, delayMs) => (delayMs === 0 ? setImmediate(run) : setTimeout(run, delayMs)),
+      schedule(run, delayMs) {
+        const runSlice = (): void => {
+          run();
+          checkMemory();
+        };
+        if (delayMs === 0) setImmediate(runSlice);
+        else setTimeout(runSlice, delayMs);
+      },
       onError(error) {
         log.warnRateLimited(
           'admin-query',

@@ -35,7 +35,7 @@ export async function createRoutes(services: Services): Promise<Api> {
   const identities = new Identities(admin);
   const sessions = new WriteSessions(admin, identities);
   const jobs = new Jobs();
-  const tree = new TreeReader(admin.main);
+  const tree = new TreeReader(admin.main, admin.settings.memoryLimitBytes);
   const log = new CommittedLog(admin.settings, () => admin.main.ask('logHead'));
   const past = new PastThread(admin);
   const open = new OpenSessions(admin.main, services.sessions, others);

@@ -60,16 +60,21 @@ export class ProcessMemory {
    * times.
    *
    * @param trim turns unused memory into garbage
+   * @param measure returns the memory of this thread; the same function in each call
    * @returns whether it has collected
    */
-  collectIfDue(freeBytes: number, trim?: () => void): boolean {
-    const bytes = allocatedBytes();
+  collectIfDue(
+    freeBytes: number,
+    trim?: () => void,
+    measure: () => number = allocatedBytes,
+  ): boolean {
+    const bytes = measure();
     this.#leastAllocatedBytes = Math.min(this.#leastAllocatedBytes, bytes);
     const dueBytes = Math.max(freeBytes / 4, garbageShare * this.limits.memoryBytes);
     if (bytes - this.#leastAllocatedBytes < dueBytes) return false;
     trim?.();
     collectGarbage();
-    this.#leastAllocatedBytes = allocatedBytes();
+    this.#leastAllocatedBytes = measure();
     return true;
   }
 
@@ -94,6 +99,15 @@ function residentBytes(): number {
 
 function allocatedBytes(): number {
   const { total_physical_size: heapBytes, external_memory: bufferBytes } = getHeapStatistics();
+  return heapBytes + bufferBytes;
+}
+
+/**
+ * The measure for a thread with a small young generation, whose work leaves old garbage all the
+ * time. Its pages stay after a collection, so by their size each cycle would add some more.
+ */
+export function objectBytes(): number {
+  const { used_heap_size: heapBytes, external_memory: bufferBytes } = getHeapStatistics();
   return heapBytes + bufferBytes;
 }
 

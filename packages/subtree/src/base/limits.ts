@@ -6,7 +6,7 @@ export const subtreeLimits = {
   znodeOverheadBytes: 500,
   /** Number of znodes at which one plan of a series ends, and their estimated memory. */
   planZnodesMax: 4000,
-  planBytesMax: 8_388_608,
+  planBytesMax: 2_097_152,
   /**
    * Estimated memory up to which a series is kept after its check. A longer one is planned again.
    */

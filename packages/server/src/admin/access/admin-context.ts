@@ -51,6 +51,8 @@ export interface ServerParts {
   readonly log: Log;
   /** Has the replica write and send at the end of this turn. Call it after passing it input. */
   readonly endTurn: () => void;
+  /** Collects garbage if the memory is short. Call it after work that ends no turn. */
+  readonly checkMemory: () => void;
   /** Closes the replica and its ports for good. The admin server and the locks stay. */
   readonly stopServing: () => Promise<void>;
   /** Asks the owner of the server to close it and to start a new one. */

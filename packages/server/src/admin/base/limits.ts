@@ -109,6 +109,10 @@ export const adminLimits = {
   walksMax: 4,
   /** Memory for the names of one parent in a walk. More of them are sorted in runs of this size. */
   walkedNamesBytesMax: 8_388_608,
+  /** A run takes at most this fraction of the memory limit. */
+  walkedNamesShare: 0.004,
+  /** The fraction of the free memory in which a change keeps its plans after their check. */
+  keptSeriesShare: 0.125,
   /** Attempts of a delete with `inParts` while other clients change the subtree. */
   deletionAttemptsMax: 100,
   /** Time between two reports of the progress of an undo, ms. */

@@ -2,7 +2,8 @@ import type { ServerResponse } from 'node:http';
 import type { ZnodeStat } from '@meerkat/api';
 import type { NamePage, Unread } from '@meerkat/client/walk';
 import { JuteReader } from '@meerkat/protocol';
-import type { ReadableTree } from '@meerkat/subtree';
+import { type ReadableTree, subtreeLimits } from '@meerkat/subtree';
+import { objectBytes, ProcessMemory } from '../../runtime/process-memory.ts';
 import { ApiError } from '../base/api-error.ts';
 import { adminLimits } from '../base/limits.ts';
 import { Slots } from '../base/slots.ts';
@@ -17,10 +18,12 @@ import type { PageRequest } from './walk-answers.ts';
 export class TreeReader {
   readonly lists: ChildLists;
   readonly #main: MainThread;
+  readonly #memory: ProcessMemory;
   readonly #walks = new Slots(adminLimits.walksMax, 'exports, imports or recursive deletes');
 
-  constructor(main: MainThread) {
+  constructor(main: MainThread, memoryLimitBytes: number | null) {
     this.#main = main;
+    this.#memory = new ProcessMemory(memoryLimitBytes);
     this.lists = new ChildLists(main);
   }
 
@@ -48,24 +51,38 @@ export class TreeReader {
     response: ServerResponse,
     work: (tree: ReadableTree) => Promise<Result>,
   ): Promise<Result> {
-    const present = (): Visitor => {
+    const memory = this.#memory;
+    memory.readLimits();
+    memory.measure();
+    const keptSeriesBytesMax = Math.min(
+      subtreeLimits.keptSeriesBytesMax,
+      adminLimits.keptSeriesShare * memory.free().sharedBytes,
+    );
+    const beforeRead = (): Visitor => {
+      // A deletion frees a full member, so its garbage must not get that member killed.
+      memory.collectIfDue(memory.free().sharedBytes, undefined, objectBytes);
       if (!response.req.socket.destroyed) return visitor;
       throw new ApiError('CANCELLED', 'The visitor has closed the connection.', '');
     };
     let batch: { requests: PageRequest[]; pages: Promise<(NamePage | Unread)[]> } | null = null;
     const tree: ReadableTree = {
       chroot: '',
-      namesBytesMax: adminLimits.walkedNamesBytesMax,
+      // The runs decide the order of a walk, and so its digest: they cannot follow the free memory.
+      namesBytesMax: Math.min(
+        adminLimits.walkedNamesBytesMax,
+        adminLimits.walkedNamesShare * memory.limits.memoryBytes,
+      ),
+      limits: { ...subtreeLimits, keptSeriesBytesMax },
       sync: async () => {},
       read: async (paths, withData) =>
-        this.#main.ask('walkedZnodes', present(), firstNames(paths), withData),
+        this.#main.ask('walkedZnodes', beforeRead(), firstNames(paths), withData),
       // A walk asks for many lists at once, and they share their messages.
       children: async (path, after) => {
         if (batch === null) {
           const requests: PageRequest[] = [];
           const pages = Promise.resolve().then(() => {
             batch = null;
-            return this.#pages(present(), requests);
+            return this.#pages(beforeRead(), requests);
           });
           batch = { requests, pages };
         }
