@@ -64,7 +64,9 @@ for (const size of [4000, 500_000]) {
     await client.succeed(exists('/lost'));
 
     const now = new Date().toISOString();
-    assert.match(await ask('GET', `/api/v1/past/znodes/leak?at=${now}`), /too much memory/);
+    // This read keeps only names. Whether its thread fits depends on the version of Node.js.
+    const past = await ask('GET', `/api/v1/past/znodes/leak?at=${now}`);
+    assert.match(past, /too much memory|^{"path":"\/leak".*"numChildren":\d{3,}}/);
     await ask('GET', '/commands/snapshot?streaming=false');
     const folder = join(small.dataDirectory, 'version-2');
     const newest = readdirSync(folder)
