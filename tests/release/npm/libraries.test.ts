@@ -57,7 +57,7 @@ peerTest('Vitest runs tests with the packages', ['vitest'], async (t) => {
 });
 
 const compilers = [
-  ...['5.4', '5.9', '6'].map((version) => ({
+  ...['5.6', '5.9', '6'].map((version) => ({
     version,
     folder: consumerPath(`typescript-${version}`),
   })),
