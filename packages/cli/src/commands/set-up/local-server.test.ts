@@ -83,7 +83,7 @@ test("a dry run that renews the member's files still meets the certificates of o
     selfId: '1',
     members: [{ id: '1', name: 'zk1', stop }],
   }));
-  await assert.rejects(local.untilPermittable(false, true), /zk2 has expired.*security\.md/s);
+  await assert.rejects(local.untilPermittable(false, true), /zk2 has expired.*maintenance\.md/s);
   stop = { ...refusal, missing: ['zk1'], hasUnusableFiles: true };
   await assert.rejects(local.untilPermittable(false), /--force.*TLS files of zk1/s);
   await local.untilPermittable(false, true);
