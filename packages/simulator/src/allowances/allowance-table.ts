@@ -240,7 +240,8 @@ export const allowanceTable: Readonly<Record<AllowanceId, Allowance>> = {
   'new-session-password': {
     reason:
       'When the last member that runs ZooKeeper leaves, each client reconnects once, to get a ' +
-      'password that does not follow from its session id.',
+      'password that does not follow from its session id. One that joins waits for the change ' +
+      'back, which can outlast `initLimit`, and then tries again.',
     pinned: 'pinned/availability',
   },
   'small-observer-master-limit': {

@@ -449,7 +449,7 @@ export class EnsembleWorld extends MemberWorld implements CheckerHost {
         this.#reread = this.#reread.filter((each) => each.member !== member);
       },
       onMembersChanged: (member, text) => this.#membership.onTold(member, text),
-      onLinkLost: ({ id, role, isDamaged, hasDamagedFiles }, why) => {
+      onLinkLost: ({ id, role, isDamaged, hasDamagedFiles, replica }, why, peer) => {
         if (hasDamagedFiles && isUnreadableLog(why)) return;
         const mayJoinForked = isDamaged && this.members.some(({ isJava }) => isJava);
         this.#check('links', () => checkLinkLoss(`${id}: ${why}`, mayJoinForked, this.allowances));
@@ -457,7 +457,12 @@ export class EnsembleWorld extends MemberWorld implements CheckerHost {
         const isLimited = this.settings.rare?.ensemble?.observerMasterBytesMax !== undefined;
         if (isLimited && role === 'following' && why.includes('reads too slowly'))
           this.steadiness.expectLosses('small-observer-master-limit', this.nowMs());
-        if (this.configurations.has(id)) this.steadiness.onLost(`${id}: ${why}`, this.nowMs());
+        const mayAwaitPasswords = (): boolean =>
+          replica?.state.passwords.state.isChanging === true &&
+          this.members.some((each) => each.id === peer && each.runsJava) &&
+          this.allowances.allow('new-session-password');
+        if (this.configurations.has(id))
+          this.steadiness.onLost(`${id}: ${why}`, this.nowMs(), mayAwaitPasswords);
       },
       onNotice: (member, text) => this.logEvent(`${member.id}: ${text}`),
       onEnded: (member, why, isDataLost) => this.#endedItself(member, why, isDataLost),

@@ -80,7 +80,7 @@ export interface EnsembleMemberEvents {
   /** The member reports a new active configuration. */
   onMembersChanged?(member: EnsembleMember, text: string): void;
   /** A link to another member is closed by this one, or its role has ended. */
-  onLinkLost?(member: EnsembleMember, why: string): void;
+  onLinkLost?(member: EnsembleMember, why: string, peer?: number | null): void;
   /** A line for the trace. */
   onNotice(member: EnsembleMember, text: string): void;
   /**
@@ -474,7 +474,7 @@ export class EnsembleMember {
               this.#onFilesRead();
               this.#events.onDistrusted?.(this, text);
             }
-            if (linkLosses.has(kind)) this.#events.onLinkLost?.(this, text);
+            if (linkLosses.has(kind)) this.#events.onLinkLost?.(this, text, peer);
           },
           onFirstElection: () => this.onWaiting?.(0),
           onWaiting: ({ waitedMs }) => this.onWaiting?.(waitedMs),
