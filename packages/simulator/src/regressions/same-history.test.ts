@@ -1,7 +1,8 @@
 /** Members whose history equals that of their leader, although their last zxids differ. */
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { listSetAside } from '@meerkat/engine';
+import { listSetAside, listSnapshots } from '@meerkat/engine';
+import { recordOf } from '../ensemble/data-files.ts';
 import { ScriptedCluster, type ScriptedClusterOptions } from '../ensemble/scripted-cluster.ts';
 import { pin } from '../testing/pin.ts';
 import { served, write } from '../testing/wrong-disks.ts';
@@ -114,4 +115,20 @@ pin('snapshot-without-digests', 'such an observer without digests', (withheld) =
   observer.java = null;
   cluster.start(observer);
   assert.deepEqual(served(cluster, '/kept'), [1, 2, 3, 4]);
+});
+
+test('an emptied member that crashes right after its first snapshot knows whose it is', () => {
+  const cluster = running({ diskLatencyMs: 5 });
+  const [emptied, { marks }] = [cluster.member(1), recordOf(cluster.leader) ?? assert.fail()];
+  cluster.crash([emptied], 'kill');
+  cluster.markDamaged(emptied);
+  emptied.wipe();
+  cluster.world.start(emptied);
+  const { disk, snapshotDirectory } = emptied;
+  cluster.until(() => listSnapshots(disk, snapshotDirectory).some(({ zxid }) => zxid > 0));
+  cluster.crash([emptied], 'kill');
+  assert.equal(recordOf(emptied)?.epoch, 0);
+  cluster.world.start(emptied);
+  assert.equal(marks.length, 1);
+  assert.deepEqual(recordOf(emptied)?.marks, marks);
 });

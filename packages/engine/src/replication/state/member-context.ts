@@ -224,8 +224,10 @@ export class MemberContext implements MemberServices {
     this.epochs.load(directories.snapshots, asZxid(Math.max(0, this.state.lastProcessedZxid)));
     const { currentEpoch: epoch } = this.epochs;
     if (history.record === null || history.record.epoch >= epoch) return;
-    // The marks may be those of a history that a leader has replaced since.
-    history.update({ epoch, marks: [] });
+    // The marks may be those of a history that a leader has replaced since. A member that has never
+    // been in an epoch has got them just before that leader's snapshot.
+    const { marks, epoch: recordedEpoch } = history.record;
+    history.update({ epoch, marks: recordedEpoch === 0 ? marks : [] });
   }
 
   /** Begins to store an accepted epoch. */
