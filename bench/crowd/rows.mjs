@@ -76,6 +76,7 @@ export async function measureRow(stage, row, seconds) {
     elections: stage.epoch - epoch,
     lost: after.lost + after.away,
     lostCurator: after.lostCurator,
+    lostKazoo: after.lostKazoo,
     lostHolderTimeoutsMs: holders.lostTimeoutsMs,
     disconnects: after.disconnects + holders.disconnects,
     twoHoldersMs: holders.twoHoldersMs,

@@ -577,6 +577,10 @@ export const crowdLimits = {
   /** The sum of these times from which they are a crowd, and its limit. */
   crowdMsMin: 2000,
   crowdMsMax: 4000,
+  /** The gap after which a crowd is a new one. Its waves are a third of a timeout apart. */
+  gapMsMax: 15_000,
+  /** The duration of a crowd from which kazoo's pauses have grown, and the longest of these. */
+  longMs: 60_000,
   /** The longest time that a silent session lives beyond its timeout. */
   graceMsMax: 120_000,
 } as const;

@@ -36,6 +36,18 @@ test('a silent session gets its timeout from the end of a crowd that has waited'
   assert.equal(endMs, 30_000 + timeoutMs + tickMs);
 });
 
+test('after a crowd of over a minute, a silent session has the whole grace', () => {
+  const endMsAfter = (untilMs: number) => expiryMs({ everyMs: 200, waitedMs: 1000, untilMs });
+  assert.equal(endMsAfter(58_000), 58_000 + timeoutMs + tickMs);
+  assert.equal(endMsAfter(64_000), crowdLimits.graceMsMax + timeoutMs + tickMs);
+});
+
+test('two short crowds are not a long one', () => {
+  const { crowd } = new SessionTable(tickMs);
+  for (const nowMs of [0, 5000, 70_000, 75_000]) crowd.onReported(nowMs);
+  assert.equal(crowd.untilMs, 75_000);
+});
+
 test('the grace of a crowd that never ends is bounded', () => {
   for (const isInherited of [false, true]) {
     const endMs = expiryMs({ everyMs: 100, waitedMs: 1000, untilMs: Infinity, isInherited });

@@ -14,6 +14,17 @@ export class ReturningCrowd {
   seenMs: number = Number.NEGATIVE_INFINITY;
   /** Each client that has waited moves this time ahead. */
   #countedUntilMs = Number.NEGATIVE_INFINITY;
+  /** When the last crowd was first seen. */
+  #sinceMs = 0;
+
+  /**
+   * Until when clients of the last crowd may not have tried again. kazoo doubles its pause after
+   * each round of failed attempts, so after a long crowd it comes back much later than the others.
+   */
+  get untilMs(): number {
+    const isLong = this.seenMs - this.#sinceMs >= crowdLimits.longMs;
+    return this.seenMs + (isLong ? crowdLimits.longMs : 0);
+  }
 
   /**
    * Counts a client that has shown the password of a live session to this member.
@@ -24,11 +35,16 @@ export class ReturningCrowd {
     if (waitedMs < waitedMsMin) return;
     const aheadMs = Math.max(0, this.#countedUntilMs - nowMs) + countedMs;
     this.#countedUntilMs = nowMs + Math.min(aheadMs, crowdMsMax);
-    if (aheadMs >= crowdMsMin) this.seenMs = nowMs;
+    if (aheadMs >= crowdMsMin) this.#see(nowMs);
   }
 
   /** Notes that a learner of this member has a crowd. */
   onReported(nowMs: number): void {
+    this.#see(nowMs);
+  }
+
+  #see(nowMs: number): void {
+    if (nowMs - this.seenMs > crowdLimits.gapMsMax) this.#sinceMs = nowMs;
     this.seenMs = nowMs;
   }
 }

@@ -72,7 +72,7 @@ export class SessionExpirer {
   #graceEndMs({ heardMs, connectionTimeoutMs }: Session): number {
     const silentSinceMs = Number.isNaN(heardMs) ? this.#startMs : heardMs;
     const latestMs = silentSinceMs + crowdLimits.graceMsMax;
-    return Math.min(this.#sessions.crowd.seenMs, latestMs) + connectionTimeoutMs;
+    return Math.min(this.#sessions.crowd.untilMs, latestMs) + connectionTimeoutMs;
   }
 }
 
