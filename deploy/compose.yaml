@@ -5,7 +5,7 @@ x-member: &member
   image: meerkat
   restart: unless-stopped
   # A member with many clients takes up to a minute to move them to the others.
-  stop_grace_period: 65s
+  stop_grace_period: 135s
   user: "1000:1000"
   read_only: true
   cap_drop: [ALL]

@@ -136,7 +136,7 @@ spec:
       annotations:
         meerkat/members: "3"
     spec:
-      terminationGracePeriodSeconds: 260
+      terminationGracePeriodSeconds: 330
       automountServiceAccountToken: false
       enableServiceLinks: false
       securityContext:

@@ -25,7 +25,7 @@ spec:
         {{- toYaml . | nindent 8 }}
         {{- end }}
     spec:
-      terminationGracePeriodSeconds: 260
+      terminationGracePeriodSeconds: 330
       {{- with include "meerkat.serviceAccountName" . }}
       serviceAccountName: {{ quote . }}
       {{- end }}
