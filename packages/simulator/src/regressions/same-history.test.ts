@@ -132,3 +132,19 @@ test('an emptied member that crashes right after its first snapshot knows whose 
   assert.equal(marks.length, 1);
   assert.deepEqual(recordOf(emptied)?.marks, marks);
 });
+
+test('a member that crashes right after a snapshot, and then leads, begins no fork', () => {
+  const cluster = running({ diskLatencyMs: 5, snapshotSizeFactor: -1, commitLogCount: 1 });
+  const [behind, { marks }] = [cluster.member(3), recordOf(cluster.leader) ?? assert.fail()];
+  cluster.crash([behind], 'kill');
+  cluster.until(() => cluster.member(2).role === 'leading');
+  write(cluster, '/missed');
+  restart(cluster, 1, 2);
+  snapshot(cluster, 1, 2);
+  restart(cluster, 1, 2);
+  cluster.world.start(behind);
+  const { disk, snapshotDirectory } = behind;
+  cluster.until(() => listSnapshots(disk, snapshotDirectory).some(({ zxid }) => zxid > 2 ** 33));
+  assert.equal(restart(cluster, 1, 3), 3);
+  assert.deepEqual(recordOf(behind)?.marks, marks);
+});

@@ -33,7 +33,11 @@ export function chooseIdentity(
   const known = voters(same.flatMap(({ memory }) => Object.keys(memory).map(Number)));
   // Two foundings differ from their beginning, whichever epochs they have got.
   const forkEpoch = own.epoch === 0 ? 1 : epoch;
-  const alike = compatible.filter(({ marks }) => marks.join() === own.marks.join());
+  const alike = compatible.filter((each) => each.marks.join() === own.marks.join());
+  // A member that has crashed right after a snapshot has no marks. Others of its epoch have them.
+  const other = same.find((each) => each.epoch === own.epoch && each.marks.length > 0);
+  const marks =
+    own.marks.length === 0 && own.isFinal && other?.id === own.id ? other.marks : own.marks;
   const restored = compatible.find(({ formerId }) => formerId !== null);
   return {
     id: best?.id ?? drawHistoryId(random),
@@ -42,10 +46,7 @@ export function chooseIdentity(
     joined: voters(withId.flatMap(({ joined }) => joined)),
     keepers: voters(same.flatMap(({ keepers }) => keepers)),
     lists: [...(isFork ? [] : lists.stored), view.current].map(voterListOf),
-    marks:
-      isFork || own.marks.length === 0
-        ? markFork(own, forkEpoch, drawHistoryId(random))
-        : own.marks,
+    marks: isFork || marks.length === 0 ? markFork(own, forkEpoch, drawHistoryId(random)) : marks,
     quorumEpoch: Math.max(...alike.map(({ quorumEpoch }) => quorumEpoch)),
     memory: Object.fromEntries(known.map((sid) => [sid, remembered(sid)])),
   };
