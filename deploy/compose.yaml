@@ -4,7 +4,7 @@ name: meerkat
 x-member: &member
   image: meerkat
   restart: unless-stopped
-  # A member with many clients takes up to a minute to move them to the others.
+  # A member with many clients takes up to two minutes to move them to the others.
   stop_grace_period: 135s
   user: "1000:1000"
   read_only: true

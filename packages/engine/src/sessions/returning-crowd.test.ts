@@ -42,6 +42,13 @@ test('after a crowd of over a minute, a silent session has the whole grace', () 
   assert.equal(endMsAfter(64_000), crowdLimits.graceMsMax + timeoutMs + tickMs);
 });
 
+test('a short crowd does not end the grace of a long one', () => {
+  const { crowd } = new SessionTable(tickMs);
+  for (let nowMs = 0; nowMs <= 60_000; nowMs += 5000) crowd.onReported(nowMs);
+  crowd.onReported(80_000);
+  assert.equal(crowd.untilMs, 120_000);
+});
+
 test('two short crowds are not a long one', () => {
   const { crowd } = new SessionTable(tickMs);
   for (const nowMs of [0, 5000, 70_000, 75_000]) crowd.onReported(nowMs);

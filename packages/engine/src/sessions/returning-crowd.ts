@@ -16,15 +16,11 @@ export class ReturningCrowd {
   #countedUntilMs = Number.NEGATIVE_INFINITY;
   /** When the last crowd was first seen. */
   #sinceMs = 0;
-
   /**
    * Until when clients of the last crowd may not have tried again. kazoo doubles its pause after
    * each round of failed attempts, so after a long crowd it comes back much later than the others.
    */
-  get untilMs(): number {
-    const isLong = this.seenMs - this.#sinceMs >= crowdLimits.longMs;
-    return this.seenMs + (isLong ? crowdLimits.longMs : 0);
-  }
+  untilMs: number = Number.NEGATIVE_INFINITY;
 
   /**
    * Counts a client that has shown the password of a live session to this member.
@@ -46,5 +42,7 @@ export class ReturningCrowd {
   #see(nowMs: number): void {
     if (nowMs - this.seenMs > crowdLimits.gapMsMax) this.#sinceMs = nowMs;
     this.seenMs = nowMs;
+    const isLong = nowMs - this.#sinceMs >= crowdLimits.longMs;
+    this.untilMs = Math.max(this.untilMs, nowMs + (isLong ? crowdLimits.longMs : 0));
   }
 }

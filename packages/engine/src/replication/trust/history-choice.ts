@@ -34,10 +34,7 @@ export function chooseIdentity(
   // Two foundings differ from their beginning, whichever epochs they have got.
   const forkEpoch = own.epoch === 0 ? 1 : epoch;
   const alike = compatible.filter((each) => each.marks.join() === own.marks.join());
-  // A member that has crashed right after a snapshot has no marks. Others of its epoch have them.
-  const other = same.find((each) => each.epoch === own.epoch && each.marks.length > 0);
-  const marks =
-    own.marks.length === 0 && own.isFinal && other?.id === own.id ? other.marks : own.marks;
+  const marks = own.marks.length > 0 ? own.marks : marksOfEpoch(own, promised);
   const restored = compatible.find(({ formerId }) => formerId !== null);
   return {
     id: best?.id ?? drawHistoryId(random),
@@ -50,4 +47,19 @@ export function chooseIdentity(
     quorumEpoch: Math.max(...alike.map(({ quorumEpoch }) => quorumEpoch)),
     memory: Object.fromEntries(known.map((sid) => [sid, remembered(sid)])),
   };
+}
+
+/**
+ * Returns the marks for a member that has lost its own in a crash right after a snapshot: those of
+ * the other members of its epoch, if they agree. Files that have run standalone, or were copied,
+ * have no `ownEpoch`.
+ */
+function marksOfEpoch(own: HistoryClaim, promised: readonly HistoryClaim[]): HistoryClaim['marks'] {
+  if (!own.isFinal || own.ownEpoch === 0) return [];
+  const [first = [], ...others] = promised
+    .filter(
+      ({ id, ownEpoch, marks }) => id === own.id && ownEpoch === own.ownEpoch && marks.length > 0,
+    )
+    .map(({ marks }) => marks);
+  return others.every((marks) => marks.join() === first.join()) ? first : [];
 }
