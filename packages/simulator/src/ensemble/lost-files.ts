@@ -68,7 +68,9 @@ export class LostFiles {
     const [{ disk, endZxid }, { historyZxid }] = [loss, member];
     // A later fault may have replaced the disk, or an operator may have discarded its data.
     const isEmpty = member.replica?.member?.context.epochs.currentEpoch === 0;
-    if (member.disk !== disk || isEmpty || !this.#world.agreed.has(endZxid)) return;
+    // The zxid 0 is that of the empty tree, and no transaction.
+    if (member.disk !== disk || isEmpty || endZxid === 0 || !this.#world.agreed.has(endZxid))
+      return;
     const isAllowed = (): boolean =>
       loss.isChainDamaged === true && this.#world.allowances.allow('damaged-chain');
     demand(
