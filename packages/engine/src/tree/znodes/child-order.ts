@@ -70,7 +70,7 @@ export class ChildOrder {
 
 /**
  * Sorts the ephemeral znodes of a session like Java: by the buckets of a hash set that is cloned to
- * fit their number (`DataTree.getEphemerals`, `HashMap.putMapEntries` up to Java 18). Long lists
+ * fit their number (`DataTree.getEphemerals`, `HashMap.putMapEntries` since Java 19). Long lists
  * stay as they are.
  */
 export function inOrderOfHashes(
@@ -79,7 +79,7 @@ export function inOrderOfHashes(
 ): readonly NodeId[] {
   if (ephemerals.length > shortListMax) return ephemerals;
   let tableSize = 1;
-  while (tableSize < Math.floor(ephemerals.length / 0.75 + 1)) tableSize *= 2;
+  while (tableSize < Math.ceil(ephemerals.length / 0.75)) tableSize *= 2;
   const bucket = (node: NodeId): number => {
     const hash = hashCode(pathOf(node));
     return (hash ^ (hash >>> 16)) & (tableSize - 1);
