@@ -268,7 +268,7 @@ export class Planner {
       settings: await record.settings(id),
       membership: await this.#membershipIn(record),
     }));
-    if (running?.membership === 'removed') {
+    if (running === null ? installation.present.isUnlisted : running.membership === 'removed') {
       this.#refuse(
         `the ensemble does not list member ${id}. If it was removed or replaced, run systemctl disable --now meerkat; meerkat member add makes a new member. To keep this one, add its line with reconfig, and run this command again`,
       );

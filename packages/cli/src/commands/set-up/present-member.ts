@@ -79,6 +79,13 @@ export class PresentMember {
     return readCurrentEpoch(diskOf(this.dataDirectory), join(this.dataDirectory, 'version-2')) > 0;
   }
 
+  /** Whether the member has stored a list of members without itself, and so has no vote. */
+  get isUnlisted(): boolean {
+    const installed = this.settings();
+    const lines = this.memberLines(installed);
+    return lines !== installed && lines.length > 0 && !this.ownLine(lines);
+  }
+
   hasData(): boolean {
     const present = directoriesOf(this.home, this.settingsIn('zoo.cfg'));
     return [...present, this.dataDirectory, this.logDirectory].some(hasDatabase);
