@@ -74,6 +74,8 @@ peerTest('the console does only what the user has confirmed', ['chromium'], asyn
     assert.equal(await button(page, 'Save').isDisabled(), true);
     await zk.setData('/clicked', 'later');
     await button(page, 'Replace version 1').click();
+    // The requests of that click must not count for the next one.
+    await button(page, 'Replace version 2').waitFor();
     assert.equal(await requestsOf(() => secondClick(button(page, 'Replace version 2'))), 0);
     assert.equal(await dataOf('/clicked'), 'later');
     await button(page, 'Replace version 2').click();
