@@ -634,8 +634,8 @@ export const auditLimits = {
   lineBytes: 160,
 } as const;
 
-/** The requests that need no `RequestAllowance`. */
-export const allowanceLimits = {
+/** The requests that need no `RequestRation`. */
+export const rationLimits = {
   /** The frames with which a client returns: handshake, sign-in, watches, and a few requests. */
   firstFrames: 8,
   /** The part of its timeout that a client waits without any answer. It leaves at two thirds. */

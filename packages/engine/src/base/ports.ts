@@ -55,7 +55,7 @@ export interface Network {
   readonly isCongested?: boolean;
   /**
    * Returns the cost units that handshakes have earned for requests since the last call. Default:
-   * infinite, which means that no crowd waits for handshakes. See `RequestAllowance`.
+   * infinite, which means that no crowd waits for handshakes. See `RequestRation`.
    */
   takeRequestUnits?(): number;
   /**

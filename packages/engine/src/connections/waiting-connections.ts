@@ -1,6 +1,6 @@
 import type { Thresholds } from '../base/thresholds.ts';
 import type { ClientConnection } from './client-connection.ts';
-import { RequestAllowance } from './request-allowance.ts';
+import { RequestRation } from './request-ration.ts';
 import type { UnsentReplies } from './unsent-replies.ts';
 
 /**
@@ -13,9 +13,9 @@ export class WaitingConnections {
   /** They wait for their quota, for their client to read, or for a leader. */
   readonly blocked: Set<ClientConnection> = new Set();
   /** Those of `ready`, and of long requests. Each kind has its own, so neither can take all. */
-  readonly readyAllowance: RequestAllowance;
-  readonly longAllowance: RequestAllowance;
-  /** They also wait in `ready` or for a long request, and need no allowance for their next turn. */
+  readonly readyRation: RequestRation;
+  readonly longRation: RequestRation;
+  /** They also wait in `ready` or for a long request, and need no ration for their next turn. */
   readonly exempt: Set<ClientConnection> = new Set();
   /** Whether the connection that runs came from `takeLong`. */
   isServingLong = false;
@@ -32,14 +32,14 @@ export class WaitingConnections {
   constructor(limits: Thresholds, unsent: UnsentReplies) {
     this.#limits = limits;
     this.#unsent = unsent;
-    this.readyAllowance = new RequestAllowance(limits);
-    this.longAllowance = new RequestAllowance(limits);
+    this.readyRation = new RequestRation(limits);
+    this.longRation = new RequestRation(limits);
   }
 
   /** Whether a long request may run now. A few may if they overtake no other. */
   get admitsLong(): boolean {
     if (this.isServingLong) return true;
-    if (this.longAllowance.isLimited) return false;
+    if (this.longRation.isLimited) return false;
     return this.ready.size + this.#long.size === 0 && this.longUnits < this.#limits.longTurnUnits;
   }
 
@@ -50,7 +50,7 @@ export class WaitingConnections {
 
   /** Whether a request waits only for the next turn. */
   get isBusy(): boolean {
-    if (this.ready.size > 0 && !this.readyAllowance.isSpent) return true;
+    if (this.ready.size > 0 && !this.readyRation.isSpent) return true;
     return this.#nextKey() !== undefined || (this.exempt.size > 0 && this.#hasExemptWork);
   }
 
@@ -112,7 +112,7 @@ export class WaitingConnections {
 
   #nextKey(): string | undefined {
     if (this.#long.size === 0) return undefined;
-    if (this.#unsent.isFull || this.longAllowance.isSpent)
+    if (this.#unsent.isFull || this.longRation.isSpent)
       return this.#long.has(begunAnswers) ? begunAnswers : undefined;
     for (const key of this.#long.keys()) if (this.#unsent.hasRoomAt(key)) return key;
     return undefined;

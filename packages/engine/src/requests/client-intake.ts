@@ -306,7 +306,7 @@ export class ClientIntake implements ReplySink, DispatchHost, OpeningHost, Reply
   /** Whether work is left for another turn, which should follow within a millisecond. */
   get hasMoreWork(): boolean {
     if (this.isBusy || this.fairService.overQuotaCount > 0) return true;
-    if (this.unsent.isCongested && !this.queues.longAllowance.isLimited) return true;
+    if (this.unsent.isCongested && !this.queues.longRation.isLimited) return true;
     return this.connections.hasWatchesOfClosed || this.#isRoundDue;
   }
 

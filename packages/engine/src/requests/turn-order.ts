@@ -17,12 +17,12 @@
  *   room for their replies (`UnsentReplies`).
  * - The requests of a client that floods the server wait for their quota (`FairService`).
  *
- * While a crowd waits for its TLS handshakes, requests get only a `RequestAllowance`. The first
+ * While a crowd waits for its TLS handshakes, requests get only a `RequestRation`. The first
  * short ones of a connection need none: they sign in and set watches, which is part of the
  * admission. Nor does a client that is about to leave for lack of an answer. The C client does not
  * ping while it waits, and Java's does not while it sends.
  */
-import { allowanceLimits } from '../base/limits.ts';
+import { rationLimits } from '../base/limits.ts';
 import { isPing } from '../connections/backlog.ts';
 import { type ClientConnection, ConnectionPhase } from '../connections/client-connection.ts';
 import type { DispatchHost } from './dispatch-host.ts';
@@ -69,11 +69,11 @@ export class TurnOrder {
     turn.renew();
     if (queues.exempt.size > 0) this.#serveExempt();
     for (const connection of queues.ready) {
-      if (queues.readyAllowance.isSpent) break;
+      if (queues.readyRation.isSpent) break;
       queues.ready.delete(connection);
       const { units } = turn;
       this.#serve(connection);
-      queues.readyAllowance.spend(turn.units - units);
+      queues.readyRation.spend(turn.units - units);
       if (turn.isSpent) break;
     }
     turn.renew();
@@ -82,7 +82,7 @@ export class TurnOrder {
       if (connection === undefined) break;
       const { units } = turn;
       this.#serveLong(connection);
-      queues.longAllowance.spend(turn.units - units);
+      queues.longRation.spend(turn.units - units);
     }
   }
 
@@ -96,9 +96,9 @@ export class TurnOrder {
     turn.renew();
     unsent.checkNetwork();
     queues.longUnits = 0;
-    queues.readyAllowance.grant(grantedUnits);
-    queues.longAllowance.grant(grantedUnits);
-    if (queues.readyAllowance.isLimited) this.#findSilenced();
+    queues.readyRation.grant(grantedUnits);
+    queues.longRation.grant(grantedUnits);
+    if (queues.readyRation.isLimited) this.#findSilenced();
     if (!isHolding) this.#unblock();
   }
 
@@ -121,7 +121,7 @@ export class TurnOrder {
   #hasTurn(connection: ClientConnection): boolean {
     const { turn, queues } = this.#host;
     if (turn.isSpent) return false;
-    return queues.readyAllowance.isLimited ? isNew(connection) : queues.ready.size === 0;
+    return queues.readyRation.isLimited ? isNew(connection) : queues.ready.size === 0;
   }
 
   #serveExempt(): void {
@@ -141,11 +141,11 @@ export class TurnOrder {
     const { queues, clock } = this.#host;
     const nowMs = clock.monotonicMs();
     if (nowMs < this.#searchMs) return;
-    this.#searchMs = nowMs + allowanceLimits.searchMs;
+    this.#searchMs = nowMs + rationLimits.searchMs;
     for (const connection of queues.rationed()) {
       const { stats, openedMs, sessionTimeoutMs } = connection;
       const silentMs = nowMs - Math.max(stats.lastResponseMs, openedMs);
-      if (silentMs >= sessionTimeoutMs * allowanceLimits.silentShare) queues.exempt.add(connection);
+      if (silentMs >= sessionTimeoutMs * rationLimits.silentShare) queues.exempt.add(connection);
     }
   }
 
@@ -189,10 +189,9 @@ export class TurnOrder {
 
   #enqueue(connection: ClientConnection): void {
     if (connection.phase === ConnectionPhase.closed) return;
-    const { ready, blocked, exempt, readyAllowance } = this.#host.queues;
+    const { ready, blocked, exempt, readyRation } = this.#host.queues;
     (this.#isBlocked(connection) ? blocked : ready).add(connection);
-    if (readyAllowance.isLimited && isNew(connection) && !connection.isStalled)
-      exempt.add(connection);
+    if (readyRation.isLimited && isNew(connection) && !connection.isStalled) exempt.add(connection);
   }
 
   #unblock(): void {
@@ -228,7 +227,7 @@ export class TurnOrder {
 }
 
 function isNew({ stats }: ClientConnection): boolean {
-  return stats.received < allowanceLimits.firstFrames;
+  return stats.received < rationLimits.firstFrames;
 }
 
 function hasBacklog({ backlog }: ClientConnection): boolean {

@@ -321,7 +321,7 @@ test('a long reply beside such a crowd is paid off, and delays no short request'
   assert.deepEqual([earn(100), earn(100), earn(100)], [1, 0, 1]);
 });
 
-test('pings, handshakes and the first requests of a connection wait for no allowance', () => {
+test('pings, handshakes and the first requests of a connection wait for no ration', () => {
   const { server, clients } = serverWithCrowd(3);
   const [idle, reader, longReader] = clients as [ScriptedClient, ScriptedClient, ScriptedClient];
   reader.send(...exists('/'));
@@ -339,7 +339,7 @@ test('pings, handshakes and the first requests of a connection wait for no allow
   );
 });
 
-test('a client that waits for an allowance without a ping gets its answer before it leaves', () => {
+test('a client that waits for a ration without a ping gets its answer before it leaves', () => {
   const { server, clients } = serverWithCrowd(3);
   const [reader, longReader, pinger] = clients as [ScriptedClient, ScriptedClient, ScriptedClient];
   const answers = (): number[] => clients.map((client) => client.take().length);
@@ -353,7 +353,7 @@ test('a client that waits for an allowance without a ping gets its answer before
   assert.deepEqual(answers(), [1, 1, 0]);
 });
 
-test('the first requests of many connections need no allowance, also in later turns', () => {
+test('the first requests of many connections need no ration, also in later turns', () => {
   const { server } = serverWithCrowd(1, { turnUnits: 2 });
   const newcomers = Array.from({ length: 20 }, () => ScriptedClient.open(server));
   for (const client of newcomers) {

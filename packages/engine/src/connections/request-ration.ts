@@ -7,7 +7,7 @@ import type { Thresholds } from '../base/thresholds.ts';
  * The network grants it for each handshake (`Network.takeRequestUnits`). A share of the time would
  * not do: most work for a reply is in another thread, and a throttled process cannot measure it.
  */
-export class RequestAllowance {
+export class RequestRation {
   readonly #limits: Thresholds;
   /** Negative after a request that has cost more than was left. */
   #units = Number.POSITIVE_INFINITY;
@@ -24,7 +24,7 @@ export class RequestAllowance {
     return this.#units <= 0;
   }
 
-  /** Adds to the allowance. An infinite grant lifts the limit, and the next finite one sets it. */
+  /** Adds to the ration. An infinite grant lifts the limit, and the next finite one sets it. */
   grant(units: number): void {
     this.#units =
       units === Number.POSITIVE_INFINITY
