@@ -6,6 +6,7 @@ import { onUnsyncableDirectory, readText } from '@meerkat/protocol/node';
 import { HttpPortError } from './admin/http-ports.ts';
 import { signInLink } from './admin/identity/local-superuser.ts';
 import { serverLimits } from './base/limits.ts';
+import { dataPathsOf } from './configuration/data-paths.ts';
 import type { Defaults } from './configuration/defaults.ts';
 import { propertiesOfImage } from './configuration/java-flags.ts';
 import { formatMemberIds } from './configuration/membership.ts';
@@ -48,6 +49,11 @@ export interface RunServerOptions {
   readonly launcher?: readonly string[];
   /** The signals that are only logged. */
   readonly ignoredSignals?: readonly NodeJS.Signals[];
+  /**
+   * Called before any file is read, so that the process can change its user. It gets the function
+   * that finds the data of a zoo.cfg, whose import would load the engine a second time.
+   */
+  readonly onStart?: (dataPathsOf: (place: string) => readonly string[]) => void;
 }
 
 /**
@@ -60,6 +66,7 @@ export async function runServer(
   args: readonly string[],
   options: RunServerOptions = {},
 ): Promise<ExitCode> {
+  options.onStart?.((place) => dataPathsOf(place, options.define));
   const format = options.logFormat ?? (process.stdout.isTTY ? 'pretty' : 'json');
   let log = silentLog;
   let deadline: NodeJS.Timeout | undefined;

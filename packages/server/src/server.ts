@@ -216,7 +216,6 @@ export class Server implements RunningServer {
   async start(backup: BackupStart = {}): Promise<void> {
     try {
       await this.#admin?.start(this.#security.environment);
-      await this.#tls?.start();
       const veto = await this.#backup.start(backup);
       await this.#listener.listen();
       if (this.#isDirectoryLost) throw new DirectoryLockedError(this.#config.replica.dataDir, null);
@@ -250,6 +249,9 @@ export class Server implements RunningServer {
     this.#placement.start();
     this.#admin?.monitor.start();
     this.#setUp(true);
+    // The ports do not wait for these threads: Java's client gives its session up if no member
+    // accepts its connection for a few seconds.
+    await this.#tls?.start();
     this.#logStart();
   }
 

@@ -1,10 +1,12 @@
 import assert from 'node:assert/strict';
+import { once } from 'node:events';
 import { readFileSync } from 'node:fs';
 import { text } from 'node:stream/consumers';
 import type { TestContext } from 'node:test';
-import { TLSSocket } from 'node:tls';
+import { connect, TLSSocket } from 'node:tls';
 import { serverLimits } from '#packages/server/dist/base/limits.js';
 import { peerTest } from '../../harness/peers.ts';
+import { freePort } from '../../harness/ports.ts';
 import { until } from '../../harness/until.ts';
 import { ask, pki, putFile, TlsServer, watchWorkers } from '../../support/security/tls-server.ts';
 
@@ -93,6 +95,19 @@ peerTest('without a spare core, a thread gets a storm of handshakes', ['openssl'
   await until('the thread has the surplus', async () => (await inThreads()) === 5);
   await server.session();
   assert.equal(await inThreads(), 6);
+});
+
+peerTest('a client that comes while the I/O thread starts is served', ['openssl'], async (t) => {
+  const port = await freePort();
+  const answer = once(process, 'worker').then(() => {
+    const options = { ...pki().alice.tls, ca: pki().authority.cert, host: '127.0.0.1', port };
+    return ask(
+      connect(options).on('error', () => {}),
+      'ruok',
+    );
+  });
+  await TlsServer.start(t, { 'admin.enableServer': false, secureClientPort: port });
+  assert.equal(await answer, 'imok');
 });
 
 peerTest('a session outlives the I/O thread of its connection', ['openssl'], async (t) => {

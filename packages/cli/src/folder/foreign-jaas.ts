@@ -2,7 +2,7 @@
 import { isAbsolute } from 'node:path';
 import { plainBytes } from '@meerkat/protocol/node';
 import { parseJaas } from '@meerkat/security/sasl';
-import { canRead } from '../machine/member-owner.ts';
+import { canRead } from '../machine/file-owner.ts';
 import type { User } from '../machine/service-user.ts';
 import { InitError } from './init-error.ts';
 

@@ -5,7 +5,7 @@
  */
 
 import { randomUUID } from 'node:crypto';
-import { lstatSync, readlinkSync, type Stats, statSync } from 'node:fs';
+import { closeSync, lstatSync, openSync, readlinkSync, type Stats, statSync } from 'node:fs';
 import { join, resolve } from 'node:path';
 import { launcherFile } from '../base/invocation.ts';
 import { findService } from './service.ts';
@@ -25,6 +25,30 @@ export function ownerOf(path: string): User | null {
     if ((isLast || stats.isSymbolicLink()) && !isTrusted(stats.uid)) return userWithId(stats);
   }
   return null;
+}
+
+/**
+ * Returns the `ownerOf` a file, or else the first one of the paths that the file names.
+ *
+ * @param named called only if root may read the file itself
+ */
+export function firstOwnerOf(file: string, named: () => readonly string[]): User | null {
+  if (process.geteuid?.() !== 0) return null;
+  let owner = ownerOf(file);
+  if (owner === null) for (const path of named()) owner ??= ownerOf(path);
+  return owner;
+}
+
+/** Whether a user may open a file. */
+export function canRead(user: User, file: string): boolean {
+  return asUserSync(user, () => {
+    try {
+      closeSync(openSync(file, 'r'));
+      return true;
+    } catch {
+      return false;
+    }
+  });
 }
 
 /**

@@ -1,5 +1,5 @@
 import { launcherFile } from '../base/invocation.ts';
-import { canRead, ownerOfMember } from './member-owner.ts';
+import { canRead, firstOwnerOf } from './file-owner.ts';
 import { becomeUser } from './service-user.ts';
 
 /**
@@ -7,15 +7,15 @@ import { becomeUser } from './service-user.ts';
  * could otherwise make root load any module, and write to any directory.
  *
  * @param args those of `meerkat server`
- * @param options its options `-D`
+ * @param dataPathsOf see `RunServerOptions.onStart`
  * @throws Error when the server cannot run as that account
  */
 export function leaveRoot(
   args: readonly string[],
-  options?: Readonly<Record<string, string>>,
+  dataPathsOf: (place: string) => readonly string[],
 ): void {
   const place = args[args.length === 1 ? 0 : 1];
-  const user = place === undefined ? null : ownerOfMember(place, options);
+  const user = place === undefined ? null : firstOwnerOf(place, () => dataPathsOf(place));
   if (user === null) return;
   const unreadable = [launcherFile ?? process.execPath, ...(args.length === 1 ? args : [])].find(
     (file) => !canRead(user, file),

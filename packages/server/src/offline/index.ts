@@ -2,6 +2,7 @@
 
 export { hiddenFromCurator } from '../base/curator-addresses.ts';
 export { isSameDirectory } from '../base/same-directory.ts';
+export { dataPathsOf } from '../configuration/data-paths.ts';
 export { propertiesOfImage } from '../configuration/java-flags.ts';
 export { findKey } from '../configuration/key-table.ts';
 export { readPropertiesFile } from '../configuration/properties-file.ts';

@@ -1,11 +1,14 @@
 import { once } from 'node:events';
 import { createReadStream } from 'node:fs';
 import { stat } from 'node:fs/promises';
-import * as http from 'node:http';
-import * as https from 'node:https';
+import type { IncomingMessage } from 'node:http';
 import type { Readable } from 'node:stream';
 import { tlsLimits } from '../base/limits.ts';
 import { RevocationError } from './status.ts';
+
+// An import would read all exports, and so load the code of `fetch`, in each thread with TLS.
+const http = process.getBuiltinModule('node:http');
+const https = process.getBuiltinModule('node:https');
 
 /** Requests revocation lists and OCSP responses, within limits of time, size and sockets. */
 export class Downloader {
@@ -42,7 +45,7 @@ export class Downloader {
     throw new RevocationError(failures.join(', '));
   }
 
-  async #request(url: string, signal: AbortSignal, body?: Buffer): Promise<http.IncomingMessage> {
+  async #request(url: string, signal: AbortSignal, body?: Buffer): Promise<IncomingMessage> {
     const post = { method: 'POST', headers: { 'content-type': 'application/ocsp-request' } };
     const options = { signal, ...(body === undefined ? {} : post) };
     const request = url.startsWith('https:')
@@ -50,7 +53,7 @@ export class Downloader {
       : http.request(url, { ...options, agent: this.#httpAgent });
     // Errors after the headers also end the response.
     request.on('error', () => {}).end(body);
-    const [response] = (await once(request, 'response', { signal })) as [http.IncomingMessage];
+    const [response] = (await once(request, 'response', { signal })) as [IncomingMessage];
     if (response.statusCode === 200) return response;
     response.destroy();
     throw new RevocationError(`HTTP status ${response.statusCode}`);

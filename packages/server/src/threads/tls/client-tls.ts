@@ -28,6 +28,8 @@ export class ClientTls implements TlsLayer {
   readonly #local: TlsAcceptor;
   /** Whether this thread may keep connections although an I/O thread runs. */
   readonly #prefersLocal: boolean;
+  /** Until the threads have started or failed to, clients wait for them. */
+  #hasStarted = false;
 
   constructor(endpoint: TlsEndpoint, options: ClientTlsOptions) {
     const { clock, config, log, busyTurns } = options;
@@ -59,7 +61,7 @@ export class ClientTls implements TlsLayer {
 
   get hasRoom(): boolean {
     const { responsive } = this.threads;
-    return responsive.length === 0 || responsive.some((thread) => thread.hasRoom);
+    return responsive.length === 0 ? this.#hasStarted : responsive.some((thread) => thread.hasRoom);
   }
 
   get descriptors(): number {
@@ -72,10 +74,11 @@ export class ClientTls implements TlsLayer {
   }
 
   /** Starts the threads. Never rejects. */
-  start(): Promise<void> {
+  async start(): Promise<void> {
     this.#endpoint.onReload = () => this.#shareFiles();
     this.#shareFiles();
-    return this.threads.start(threadCountOf(this.#options.config));
+    await this.threads.start(threadCountOf(this.#options.config));
+    this.#hasStarted = true;
   }
 
   accept(socket: Socket, address: string, received: Buffer): ClientStream {
