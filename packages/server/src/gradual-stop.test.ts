@@ -4,11 +4,14 @@ import { ManualClock } from '@meerkat/world';
 import { serverLimits } from './base/limits.ts';
 import { GradualStop } from './gradual-stop.ts';
 
-const { underWayMin, moveMsMax, durationMsMax, answerMsMax, stepMs } = serverLimits.gradualStop;
+const { underWayMin, lastClientsMax, moveMsMax, durationMsMax, answerMsMax, stepMs } =
+  serverLimits.gradualStop;
 
 interface Others {
   /** The time in which they admit one client, ms. */
   readonly admitMs: number;
+  /** The time that a move takes beyond the pause of its client and the queue, ms. */
+  readonly delayMsOf?: (client: number) => number;
   readonly seesMoves?: boolean;
   /** Until when each client has a pending write, ms. */
   readonly writesUntilMs?: number;
@@ -24,7 +27,8 @@ function stop(count: number, others: Others) {
   const startMs = clock.monotonicMs();
   const now = (): number => clock.monotonicMs() - startMs;
   const movedMs = new Map<number, number>();
-  const result = { tookMs: -1, longestMoveMs: 0, firstClosedMs: -1, closed: [] as number[] };
+  const [closed, closedMs] = [[] as number[], [] as number[]];
+  const result = { tookMs: -1, longestMoveMs: 0, firstClosedMs: -1, closed, closedMs };
   let busyUntilMs = 0;
   const member = {
     seesMoves: () => seesMoves,
@@ -33,7 +37,8 @@ function stop(count: number, others: Others) {
     close: (client: number) => {
       if (result.closed.push(client) === 1) result.firstClosedMs = now();
       busyUntilMs = Math.max(busyUntilMs, now() + 500) + admitMs;
-      movedMs.set(client, busyUntilMs);
+      movedMs.set(client, busyUntilMs + (others.delayMsOf?.(client) ?? 0));
+      result.closedMs.push(now());
       result.longestMoveMs = Math.max(result.longestMoveMs, busyUntilMs - now());
     },
     hasMoved: (client: number) => (movedMs.get(client) ?? Infinity) <= now(),
@@ -50,7 +55,7 @@ function stop(count: number, others: Others) {
 
 test('a member with few clients stops at once, and so does one that sees no moves', () => {
   for (const { tookMs, closed } of [
-    stop(serverLimits.gradualStop.lastClientsMax, { admitMs: 1 }),
+    stop(lastClientsMax, { admitMs: 1 }),
     stop(5000, { admitMs: 1, seesMoves: false }),
   ]) {
     assert.deepEqual([tookMs, closed], [0, []]);
@@ -68,6 +73,25 @@ test('clients move as fast as the others admit them, and none waits for long', (
     assert.ok((count - closed.length) * admitMs < 1500, 'few are left to the stop itself');
     assert.ok(closed.slice(0, underWayMin).every((client) => client < underWayMin));
   }
+});
+
+test('members that are slow to answer, but have room, get all clients before the time is over', () => {
+  const { tookMs, closed } = stop(7000, { admitMs: 10, delayMsOf: () => 800 });
+  assert.ok(tookMs < 7000 * 10 + 10_000, `${tookMs} ms`);
+  assert.ok(7000 - closed.length <= lastClientsMax, 'few are left to the stop itself');
+});
+
+test('few further clients leave while some wait much longer than the others', () => {
+  const isStarved = (client: number): boolean => client >= 2000 && client < 2040;
+  const { closedMs } = stop(7000, {
+    admitMs: 10,
+    delayMsOf: (client) => (isStarved(client) ? 3500 : 0),
+  });
+  const closedWithin = (fromMs: number): number =>
+    closedMs.filter((ms) => ms >= fromMs && ms < fromMs + 1000).length;
+  const starvedMs = closedMs[2039] as number;
+  assert.ok(closedWithin(starvedMs - 1000) >= 90);
+  assert.ok(closedWithin(starvedMs + 3000) <= 30, `${closedWithin(starvedMs + 3000)} clients`);
 });
 
 test('a member stops if no client moves, and if all would take too long', () => {

@@ -7,7 +7,8 @@ import { serverLimits } from './base/limits.ts';
  * The member serves the other clients meanwhile.
  *
  * As many clients are under way as have moved lately, so their number grows until a move takes
- * that long. The history shows the moves. The last clients are left to the stop itself, and so are
+ * that long. A throttled member needs a second for a move even without a queue, so that time is as
+ * long as the session timeout allows. The history shows the moves. The last clients are left to the stop itself, and so are
  * all if none moves: the other members may be stopping too. That has to show before the leader
  * expires a client that is under way, whose last ping can be a third of its timeout old.
  */
@@ -36,7 +37,7 @@ export class GradualStop<Client> implements TimerListener {
   onTimer(): void {
     const nowMs = this.#clock.monotonicMs();
     this.#followMoves(nowMs);
-    const room = Math.max(gradualStop.underWayMin, this.#movesMs.length) - this.#underWay.size;
+    const room = this.#placesAt(nowMs) - this.#underWay.size;
     const isLate = nowMs >= Math.min(this.#endMs, this.#lastMoveMs + this.#patienceMs);
     const areFew = this.#served.length + this.#underWay.size <= gradualStop.lastClientsMax;
     if (areFew || this.#served.length <= room || isLate || !this.#host.seesMoves())
@@ -50,14 +51,36 @@ export class GradualStop<Client> implements TimerListener {
     this.#clock.startTimer(gradualStop.stepMs, this, 0);
   }
 
+  /**
+   * Returns how many clients may be under way. An overloaded member admits the newest ones first,
+   * so most moves stay quick while a few clients wait until they give up. These few must count.
+   */
+  #placesAt(nowMs: number): number {
+    const { afterWindows, places } = gradualStop.overdue;
+    const overdueMs = nowMs - afterWindows * this.#windowMs;
+    const overdue = [...this.#underWay.values()].filter(({ sinceMs }) => sinceMs <= overdueMs);
+    return Math.max(gradualStop.underWayMin, this.#movesMs.length - places * overdue.length);
+  }
+
   /** The time without a move after which the member stops. */
   get #patienceMs(): number {
-    const timeoutsMs = Array.from(this.#underWay.keys(), (one) => this.#host.timeoutMsOf(one));
-    return Math.min(gradualStop.moveMsMax, Math.min(...timeoutsMs) / 2);
+    return Math.min(gradualStop.moveMsMax, this.#shortestTimeoutMs / 2);
+  }
+
+  /** The time that a move should take. */
+  get #windowMs(): number {
+    const { share, msMin, msMax } = gradualStop.window;
+    return Math.min(Math.max(msMin, share * this.#shortestTimeoutMs), msMax);
+  }
+
+  /** Of the clients under way. */
+  get #shortestTimeoutMs(): number {
+    return Math.min(...Array.from(this.#underWay.keys(), (one) => this.#host.timeoutMsOf(one)));
   }
 
   #followMoves(nowMs: number): void {
-    this.#movesMs = this.#movesMs.filter((ms) => ms > nowMs - gradualStop.windowMs);
+    const sinceMs = nowMs - this.#windowMs;
+    this.#movesMs = this.#movesMs.filter((ms) => ms > sinceMs);
     for (const [client, { sinceMs }] of this.#underWay) {
       const hasMoved = this.#host.hasMoved(client);
       if (hasMoved) this.#movesMs.push(nowMs);

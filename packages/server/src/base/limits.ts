@@ -27,8 +27,15 @@ export interface ServerLimits {
   readonly tlsHandshakeBatchMs: number;
   /** The fraction of the time for TLS handshakes while there are requests in every turn. */
   readonly tlsHandshakeShare: number;
-  /** The wait after which a TLS handshake is late, and the number of starts for each late one. */
-  readonly tlsLate: { readonly afterMs: number; readonly startsPerLate: number };
+  /** See `FreshFirstQueue`. */
+  readonly tlsLate: {
+    /** The wait after which a TLS handshake is late, ms. */
+    readonly afterMs: number;
+    /** The same while none is late, and no client has left for that long, ms. */
+    readonly firstAfterMs: number;
+    /** Number of starts for each start of the oldest one. */
+    readonly startsPerLate: number;
+  };
   /** See `TlsArrivals`. */
   readonly tlsArrivals: {
     /** Number of handshakes that may wait for their start in an I/O thread, or on the way to it. */
@@ -240,8 +247,13 @@ export interface ServerLimits {
     readonly lastClientsMax: number;
     /** Number of clients that may be under way in any case. */
     readonly underWayMin: number;
-    /** As many may as have moved within this time. A client first pauses for up to a second. */
-    readonly windowMs: number;
+    /**
+     * As many may as have moved within this share of their session timeout, and its bounds. A
+     * client first pauses for up to a second, and gives an attempt a third of its timeout.
+     */
+    readonly window: Readonly<Record<'share' | 'msMin' | 'msMax', number>>;
+    /** The time after which a client is overdue, and the further places that it then takes. */
+    readonly overdue: { readonly afterWindows: number; readonly places: number };
     /** The wait for the pending writes of a client; for its move, and for any move; for all. */
     readonly answerMsMax: number;
     readonly moveMsMax: number;
@@ -377,7 +389,7 @@ export const serverLimits: ServerLimits = {
   tlsQueueLengthMax: 10_000,
   tlsHandshakeBatchMs: 2,
   tlsHandshakeShare: 0.5,
-  tlsLate: { afterMs: 500, startsPerLate: 4 },
+  tlsLate: { afterMs: 500, firstAfterMs: 2000, startsPerLate: 4 },
   tlsArrivals: {
     perThreadMax: 8,
     checkMs: 5,
@@ -483,7 +495,8 @@ export const serverLimits: ServerLimits = {
   gradualStop: {
     lastClientsMax: 100,
     underWayMin: 32,
-    windowMs: 1200,
+    window: { share: 0.2, msMin: 1200, msMax: 2000 },
+    overdue: { afterWindows: 1.5, places: 4 },
     answerMsMax: 500,
     moveMsMax: 5000,
     durationMsMax: 120_000,

@@ -70,6 +70,40 @@ test('clients that have waited long come last, the newest first', () => {
   assert.deepEqual(makeRoom(3), ['a', 'y', 'x']);
 });
 
+test('a short backlog passes in its order, and its handshakes come before requests', () => {
+  const { queue, add, makeRoom } = start();
+  queue.onSuccess();
+  add('x', { agoMs: 1500 });
+  add('y', { agoMs: 1000 });
+  add('a');
+  assert.deepEqual(makeRoom(1), ['x']);
+  assert.equal(queue.takeRequestUnits(), requestUnitsPerStart);
+  assert.deepEqual(makeRoom(2), ['y', 'a']);
+});
+
+test('new clients come first for a while after a waiting one has given up', () => {
+  const { clock, add, makeRoom } = start();
+  const order = (): string[] => {
+    add('y', { agoMs: 1200 });
+    add('a');
+    return makeRoom(2);
+  };
+  add('x', { agoMs: 1400, hasEnded: true });
+  assert.deepEqual(order(), ['close x', 'a', 'y']);
+  clock.advance(serverLimits.tlsLate.firstAfterMs);
+  assert.deepEqual(order(), ['y', 'a']);
+});
+
+test('neither a probe that leaves at once nor a port that closes changes the order', () => {
+  const { queue, add, makeRoom } = start();
+  add('c', { agoMs: 1400, port: 'client' });
+  queue.clear('client');
+  add('p', { hasEnded: true });
+  add('y', { agoMs: 1200 });
+  add('a');
+  assert.deepEqual(makeRoom(2), ['close c', 'close p', 'y', 'a']);
+});
+
 test('the oldest client gets every fourth turn, unless the one before it has just left', () => {
   const { add, makeRoom } = start();
   add('x', { agoMs: 5000, hasEnded: true });
@@ -78,7 +112,7 @@ test('the oldest client gets every fourth turn, unless the one before it has jus
   assert.deepEqual(makeRoom(9), ['a', 'b', 'c', 'close x', 'd', 'e', 'f', 'g', 'y', 'h']);
 });
 
-test('requests get an allowance only while clients are late and handshakes succeed', () => {
+test('requests get a ration only while clients are late and handshakes succeed', () => {
   const { queue, add, makeRoom } = start();
   const unitsAfter = (room: number): number => {
     makeRoom(room);

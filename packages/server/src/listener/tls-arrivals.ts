@@ -11,7 +11,7 @@ import type { Arrival } from '../runtime/accept-sockets.ts';
  * handshake, so these alone could take all the time. Here, an attempt costs only its accept, and
  * one whose client has left is dropped.
  *
- * While some are late, their handshakes come before the requests of connected clients. That holds
+ * While they wait for long, their handshakes come before the requests of connected clients. That holds
  * only while enough of them succeed, so peers that TLS refuses cannot slow requests down.
  */
 export class TlsArrivals implements TimerListener {
@@ -64,8 +64,7 @@ export class TlsArrivals implements TimerListener {
   takeRequestUnits(): number {
     const units = this.#requestUnits;
     this.#requestUnits = 0;
-    const hasLate = this.size > this.#queue.freshCount;
-    return hasLate && this.#failuresLeft > 0 ? units : Number.POSITIVE_INFINITY;
+    return this.#queue.isBehind && this.#failuresLeft > 0 ? units : Number.POSITIVE_INFINITY;
   }
 
   /** Passes clients on while there is room. A thread that peers keep full still gets a few. */
@@ -86,13 +85,10 @@ export class TlsArrivals implements TimerListener {
 
   /** Closes the connections of a port, or of both. */
   clear(portKind?: PortKind): void {
-    const kept: TlsArrival[] = [];
-    this.#queue.take(Number.POSITIVE_INFINITY, (client) => {
-      if (portKind !== undefined && client.portKind !== portKind) kept.push(client);
+    for (const client of this.#queue.takeAll().sort((a, b) => a.acceptedMs - b.acceptedMs)) {
+      if (portKind !== undefined && client.portKind !== portKind) this.#queue.add(client);
       else client.arrival.close();
-      return true;
-    });
-    for (const client of kept.sort((a, b) => a.acceptedMs - b.acceptedMs)) this.#queue.add(client);
+    }
     this.#onResize();
   }
 

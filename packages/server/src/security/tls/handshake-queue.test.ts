@@ -91,7 +91,7 @@ test('handshakes get half of the time of a busy server, and all of an idle one',
 test('new handshakes overtake late ones, but cannot keep them out', async () => {
   const { clock, queue, started, named } = setUp();
   for (const name of ['a1', 'b1', 'c1']) queue.add(named(name));
-  clock.advance(serverLimits.tlsLate.afterMs);
+  clock.advance(serverLimits.tlsLate.firstAfterMs);
   for (const name of ['d1', 'd2', 'd3', 'd4']) queue.add(named(name));
   while (started.length < 7) await nextTurn();
   assert.deepEqual(started, ['d1', 'd2', 'd3', 'a1', 'd4', 'c1', 'b1']);
