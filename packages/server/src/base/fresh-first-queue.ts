@@ -41,9 +41,9 @@ export class FreshFirstQueue<Item extends { readonly address: string }> {
     return this.#fresh.size;
   }
 
-  /** Whether some are late, or the last one has waited as long as a late one. */
-  get isBehind(): boolean {
-    return this.#late.length > 0 || (this.size > 0 && this.#lastWaitMs >= tlsLate.afterMs);
+  /** Whether some are late, or the last one has waited for this long and more follow. */
+  isBehindBy(waitMs: number): boolean {
+    return this.#late.length > 0 || (this.size > 0 && this.#lastWaitMs >= waitMs);
   }
 
   countOf(address: string): number {

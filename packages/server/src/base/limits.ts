@@ -45,6 +45,8 @@ export interface ServerLimits {
     readonly pauseMsMax: number;
     /** Size of the replies before a thread above which long requests wait meanwhile, bytes. */
     readonly unreadBytesMax: number;
+    /** The wait from which handshakes come before requests, ms. */
+    readonly behindMs: number;
     /** Cost units of short requests, and as many of long ones, for each handshake in a crowd. */
     readonly requestUnitsPerStart: number;
     /** Handshakes come first while one of so many succeeds, and for so many failures in a row. */
@@ -395,6 +397,7 @@ export const serverLimits: ServerLimits = {
     checkMs: 5,
     pauseMsMax: 200,
     unreadBytesMax: 32 * 1024,
+    behindMs: 200,
     requestUnitsPerStart: 48,
     startsPerSuccess: 4,
     failuresMax: 64,

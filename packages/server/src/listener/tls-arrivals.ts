@@ -64,7 +64,8 @@ export class TlsArrivals implements TimerListener {
   takeRequestUnits(): number {
     const units = this.#requestUnits;
     this.#requestUnits = 0;
-    return this.#queue.isBehind && this.#failuresLeft > 0 ? units : Number.POSITIVE_INFINITY;
+    const isBehind = this.#queue.isBehindBy(tlsArrivals.behindMs);
+    return isBehind && this.#failuresLeft > 0 ? units : Number.POSITIVE_INFINITY;
   }
 
   /** Passes clients on while there is room. A thread that peers keep full still gets a few. */
