@@ -39,7 +39,7 @@ export class Configurations {
 
   /**
    * @param text the initial configuration of all members
-   * @param oracle only for two voters that are never reconfigured
+   * @param oracle counts in each configuration with two voters
    */
   constructor(text: string, oracle: ModelOracle | null = null) {
     this.#oracle = oracle;

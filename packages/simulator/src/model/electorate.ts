@@ -31,10 +31,12 @@ export class Electorate {
 
   /**
    * Whether these are a quorum: more than half of the weight of more than half of the groups with
-   * any weight. With an oracle, they have to include the voter that it has chosen.
+   * any weight. With an oracle, they have to include the voter that it has chosen. If its choice
+   * does not vote, as after a reconfiguration, both voters are needed.
    */
   isQuorum(ids: Iterable<number>): boolean {
-    if (this.#oracle !== null) return [...ids].includes(this.#oracle.chosenId);
+    const chosenId = this.#oracle?.chosenId;
+    if (chosenId !== undefined && this.has(chosenId)) return [...ids].includes(chosenId);
     const won = new Map<number, number>();
     for (const id of new Set(ids)) {
       const { group, weight } = this.#memberOf(id);
