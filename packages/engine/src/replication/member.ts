@@ -219,7 +219,7 @@ export class Member extends MemberStatus implements RoleEvents, TimerListener {
 
   /** Serves, unless a failure of the disk has closed the member during the role's last step. */
   onServing(detail: ServingDetail): void {
-    this.context.state.passwords.restartChange();
+    this.context.state.passwords.markOutdated();
     if (this.#state.kind !== 'closed') this.#becomeServing(detail);
   }
 

@@ -11,6 +11,9 @@
  * 2. The sessions of that moment are *outdated*. They can still be resumed with their old password.
  * 3. The change ends when each of them has returned or expired. Until then, a member that runs
  *    ZooKeeper waits for its history, because it would call their sessions expired.
+ * 4. At the latest, it ends when leaders have served for the longest session timeout. Each leader
+ *    announces the time that is left, and the next one goes on from there. Sessions cannot show
+ *    that time, because each election gives them their whole timeout again.
  */
 import { passwordLimits } from '../base/limits.ts';
 import { passwordBytes, writePublicPassword } from './public-password.ts';
@@ -65,6 +68,11 @@ export function passwordStateIn(value: unknown): PasswordState | null {
 export class SessionPasswords {
   /** Is called after each change of `state`. */
   onChanged: (before: PasswordState) => void = () => {};
+  /**
+   * The time of service that the clients still have to return, ms. Null without a change, and until
+   * a leader has counted. A learner takes it from its leader, after `adopt`.
+   */
+  leftMs: number | null = null;
   readonly #sessions: SessionTable;
   readonly #signer: PasswordSigner;
   readonly #localTimeoutMs: number;
@@ -72,8 +80,8 @@ export class SessionPasswords {
   readonly #password = new Uint8Array(passwordBytes);
   #state: PasswordState = onlyPublic;
   #outdated = new WeakSet<Session>();
-  /** The time in which each outdated session returns or expires, ms. */
-  #leftMs = 0;
+  /** The time that is left for answers after the last outdated session has returned, ms. */
+  #answerLeftMs = Number.POSITIVE_INFINITY;
 
   /** @param localTimeoutMs the longest timeout of the local sessions of others; 0 without any */
   constructor(sessions: SessionTable, signer: PasswordSigner, localTimeoutMs: number) {
@@ -124,7 +132,8 @@ export class SessionPasswords {
     const next = state.secret === null ? { ...state, secret: before.secret } : state;
     if (fieldNames.every((name) => next[name] === before[name])) return;
     this.#state = next;
-    this.restartChange();
+    this.leftMs = null;
+    this.markOutdated();
     this.onChanged(before);
   }
 
@@ -163,16 +172,11 @@ export class SessionPasswords {
   }
 
   /** Takes all sessions for outdated. Call it when a role begins, which may have loaded others. */
-  restartChange(): void {
+  markOutdated(): void {
     if (!this.#state.isChanging) return;
-    const sessions = [...this.#sessions.all()];
-    this.#outdated = new WeakSet(sessions);
-    const timeoutMs = sessions.reduce(
-      (longest, each) => Math.max(longest, each.timeoutMs, each.connectionTimeoutMs),
-      this.#localTimeoutMs,
-    );
-    const closingMs = (1000 * sessions.length) / passwordLimits.closedPerSecond;
-    this.#leftMs = closingMs + timeoutMs + passwordLimits.answerMs;
+    this.#outdated = new WeakSet(this.#sessions.all());
+    // The end of a role can have cost a client the answer with its new password.
+    this.#answerLeftMs = Number.POSITIVE_INFINITY;
   }
 
   /**
@@ -187,13 +191,23 @@ export class SessionPasswords {
   /** Counts the time for which this leader or standalone server has served, and ends a change. */
   advance(elapsedMs: number): void {
     if (!this.#state.isChanging) return;
-    this.#leftMs -= elapsedMs;
-    if (this.#leftMs <= 0)
+    this.leftMs = (this.leftMs ?? this.#wholeChangeMs()) - elapsedMs;
+    this.#answerLeftMs -= elapsedMs;
+    if (this.leftMs <= 0 || this.#answerLeftMs <= 0)
       return this.adopt({ ...this.#state, isChanging: false, formerSecret: null });
     // The local sessions of other members are unknown here.
     if (this.#localTimeoutMs > 0 && !this.#state.isPublic) return;
     for (const session of this.#sessions.all()) if (this.#outdated.has(session)) return;
-    this.#leftMs = Math.min(this.#leftMs, passwordLimits.answerMs);
+    this.#answerLeftMs = Math.min(this.#answerLeftMs, passwordLimits.answerMs);
+  }
+
+  /** Returns the time in which each session returns or expires under one leader, ms. */
+  #wholeChangeMs(): number {
+    let timeoutMs = this.#localTimeoutMs;
+    for (const each of this.#sessions.all())
+      timeoutMs = Math.max(timeoutMs, each.timeoutMs, each.connectionTimeoutMs);
+    const closingMs = (1000 * this.#sessions.count) / passwordLimits.closedPerSecond;
+    return closingMs + timeoutMs + passwordLimits.answerMs;
   }
 
   #compute(secret: string | null, idHi: number, idLo: number): Uint8Array {

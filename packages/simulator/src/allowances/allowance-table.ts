@@ -5,10 +5,8 @@
 import type { Allowance } from './allowance.ts';
 
 export const allowanceTable: Readonly<Record<AllowanceId, Allowance>> = {
-  // Known faults. Two more have no allowance, so their seeds fail:
-  // - `--harm --seed 662985852`: a short session ends while its client waits at a cut-off leader.
-  // - `--seed 9402033`: each election begins the change to public passwords again, so Java
-  //   observers never join an ensemble whose epochs last two seconds.
+  // Known faults. One more has no allowance, so `--harm --seed 662985852` fails: a short session
+  // ends while its client waits at a cut-off leader.
   'leader-without-timers': {
     reason:
       'A leader whose timers do not run renews no lease, and is replaced only after ' +

@@ -218,6 +218,96 @@ test('a member that runs ZooKeeper serves only when the clients have its passwor
   assert.ok(resumes(cluster, replaced, session));
 });
 
+/** Cuts the members off from each other until the leader gives up. */
+function outage(cluster: ScriptedCluster): void {
+  const { leader } = cluster;
+  for (const member of cluster.members) cluster.isolate(member);
+  cluster.until(() => leader.role === 'looking');
+  cluster.fabric.heal();
+  cluster.untilServing(cluster.members.filter(({ isVoter }) => isVoter));
+}
+
+/** Ways to end a leadership, and to wait for the next one. */
+const elections: Record<string, (cluster: ScriptedCluster) => void> = {
+  handovers: (cluster) => {
+    const { leader } = cluster;
+    assert.equal(leader.replica?.member?.stepDown(null), null);
+    cluster.until(() => leader.role === 'following');
+  },
+  'crashes of the leader': (cluster) => {
+    const { leader } = cluster;
+    cluster.crash([leader], 'kill');
+    cluster.until(() => cluster.world.leader !== undefined);
+    cluster.start(leader);
+  },
+  'outages of the network': outage,
+};
+
+/**
+ * Lets each leader serve for a tick. Returns the sum of these ticks until `isSo` is true, ms. The
+ * members also serve for a part of each `elect`.
+ */
+function servedUntil(
+  cluster: ScriptedCluster,
+  elect: (cluster: ScriptedCluster) => void,
+  isSo: () => boolean,
+): number {
+  for (let servedMs = cluster.tickTimeMs; ; servedMs += cluster.tickTimeMs) {
+    cluster.advanceTicks(1);
+    if (isSo()) return servedMs;
+    assert.ok(servedMs < 2 * timeOut, 'the change of the passwords ends');
+    elect(cluster);
+  }
+}
+
+for (const [name, elect] of Object.entries(elections)) {
+  test(`${name} in quick succession keep no member that runs ZooKeeper out`, () => {
+    const cluster = new ScriptedCluster({ observers: 1, resetMs: 1 }).start();
+    const observer = cluster.member(4);
+    // Its client never returns, and each election gives the session its whole timeout again.
+    cluster.open(cluster.leader, { timeOut });
+    replace(cluster, observer, 'zookeeper');
+    assert.ok(servedUntil(cluster, elect, () => observer.isServing) > timeOut / 2);
+  });
+
+  test(`${name} in quick succession keep no computed password valid`, () => {
+    const cluster = new ScriptedCluster({ observers: 1, javaIds: [4], resetMs: 1 }).start();
+    assert.equal(cluster.open(cluster.leader, { timeOut }).call(...create('/a')).err, ErrorCode.ok);
+    replace(cluster, cluster.member(4), 'meerkat');
+    const hasEnded = (): boolean => {
+      const state = cluster.leader.replica?.state.passwords.state;
+      return state?.isPublic === false && !state.isChanging;
+    };
+    assert.ok(servedUntil(cluster, elect, hasEnded) > timeOut / 2);
+    assertNobodyComputes(cluster.start());
+  });
+}
+
+test('epochs that run out of zxids keep no member that runs ZooKeeper out', () => {
+  const cluster = new ScriptedCluster({ observers: 1, epochTransactionsMax: 20 }).start();
+  const observer = cluster.member(4);
+  cluster.open(cluster.leader, { timeOut });
+  replace(cluster, observer, 'zookeeper');
+  const exhaust = (): void => {
+    const { leader } = cluster;
+    const { epoch } = leader;
+    // Each session is a transaction.
+    while (leader.isServing && leader.epoch === epoch) cluster.open(leader, { timeOut });
+    cluster.untilServing(cluster.members.filter(({ isVoter }) => isVoter));
+  };
+  assert.ok(servedUntil(cluster, exhaust, () => observer.isServing) > timeOut / 2);
+});
+
+test('the time in which no leader has a quorum does not shorten a change of the passwords', () => {
+  const cluster = new ScriptedCluster({ observers: 1, javaIds: [4] }).start();
+  const owner = cluster.open(cluster.leader, { timeOut });
+  assert.equal(owner.call(...create('/a')).err, ErrorCode.ok);
+  replace(cluster, cluster.member(4), 'meerkat');
+  cluster.until(() => owner.isClosed);
+  for (let outages = 0; outages < 4; outages++) outage(cluster);
+  assert.ok(resumes(cluster, cluster.leader, owner.session));
+});
+
 test('a member that runs ZooKeeper waits neither without sessions, nor if the quorum needs it', () => {
   for (const hasSession of [false, true]) {
     const cluster = new ScriptedCluster().start();

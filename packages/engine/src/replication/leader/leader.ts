@@ -351,7 +351,7 @@ export class Leader implements LearnerMasterRole, TimerListener, RunningEpoch, W
       this.#leases.countPings();
       this.broadcast.ping();
     }
-    if (this.#isActive) this.#passwords.update(timeouts.pingMs);
+    if (this.#isActive) this.#passwords.advance();
     this.#master.resumeWaiting();
     const follower = preference.choose(this.learners, clock.monotonicMs());
     if (follower !== null && !this.handOver(follower, { code: 'followerPreferred', follower })) {
@@ -468,6 +468,7 @@ export class Leader implements LearnerMasterRole, TimerListener, RunningEpoch, W
     const { applier, state, epochs, clock } = this.#context;
     assert(this.#state.kind === 'sync', 'a leader serves after the synchronisation');
     assert(epochs.currentEpoch === this.epoch, 'a leader has entered its epoch', this.epoch);
+    this.#passwords.onServing();
     this.#state = { kind: 'broadcast' };
     // A quorum has this history, so no committed transaction is missing in the tree.
     applier.compareDigestsFrom(state.lastProcessedZxid + 1);

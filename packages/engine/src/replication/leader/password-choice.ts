@@ -12,6 +12,10 @@ export class PasswordChoice {
    * get the new secret.
    */
   #removedCount: number;
+  /** Until when the time of service has been counted for a change, ms. */
+  #countedMs = 0;
+  /** `SessionLease.pingedMs` as of the last timer. It stands still without a quorum. */
+  #pingedMs: number | null = null;
 
   constructor(context: MemberContext, master: LearnerMaster) {
     this.#context = context;
@@ -20,19 +24,34 @@ export class PasswordChoice {
     this.#removedCount = secret === null ? this.#countRemoved() : removedCount;
   }
 
-  /**
-   * Chooses the kind and the secret, and tells the learners before any later answer.
-   *
-   * @param servedMs the time for which a change has gone on since the last call
-   */
-  update(servedMs = 0): void {
+  /** Chooses the kind and the secret, and tells the learners before any later answer. */
+  update(): void {
     const { passwords } = this.#context.state;
     const before = passwords.state;
-    const learners = this.#master.learners.filter(({ stage }) => stage >= LearnerStage.promised);
-    passwords.advance(servedMs);
-    passwords.choose(this.#context.passwordMembers.needPublic(learners), this.#removedCount);
+    this.#choose();
     if (passwords.state !== before) this.#master.announceHistory();
-    if (servedMs > 0) this.#removedCount = this.#countRemoved();
+  }
+
+  onServing(): void {
+    this.#countedMs = this.#context.clock.monotonicMs();
+  }
+
+  /**
+   * Like `update`, for each timer after `onServing`. It also counts the time of a change, and tells
+   * the learners what is left. No client can return while this process is paused or has no quorum,
+   * so that time does not count.
+   */
+  advance(): void {
+    const { clock, timeouts, state, lease } = this.#context;
+    const { passwords } = state;
+    const [before, nowMs] = [passwords.state, clock.monotonicMs()];
+    if (lease.pingedMs !== this.#pingedMs)
+      passwords.advance(Math.min(nowMs - this.#countedMs, timeouts.pingMs));
+    this.#countedMs = nowMs;
+    this.#pingedMs = lease.pingedMs;
+    this.#choose();
+    if (passwords.state !== before || before.isChanging) this.#master.announceHistory();
+    this.#removedCount = this.#countRemoved();
   }
 
   /**
@@ -47,6 +66,12 @@ export class PasswordChoice {
       (each) => each.stage >= LearnerStage.promised && takesSecretPasswords(each),
     );
     return view.isQuorum([ensemble.myId, ...voters.map(({ sid }) => sid)]);
+  }
+
+  #choose(): void {
+    const { state, passwordMembers } = this.#context;
+    const learners = this.#master.learners.filter(({ stage }) => stage >= LearnerStage.promised);
+    state.passwords.choose(passwordMembers.needPublic(learners), this.#removedCount);
   }
 
   #countRemoved(): number {

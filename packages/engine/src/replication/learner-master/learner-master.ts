@@ -238,12 +238,14 @@ export class LearnerMaster implements PeerStreamEvents {
   #sendHistory(learner: LearnerHandler, configText: string | null): void {
     if (learner.claim === null) return;
     const { trust, hold, joinTimeout, keeperMembers, state } = this.#context;
+    const { leftMs } = state.passwords;
     const capabilities = {
       keeperMembers: keeperMembers.announced,
       logsMoves: hold.areMovesLogged,
       confirmsSyncs: true,
       leaseKey: this.leases.offer(learner),
       passwords: state.passwords.state,
+      passwordChangeMs: leftMs === null ? undefined : Math.ceil(leftMs),
     };
     const isPadded = configText !== null && joinTimeout.isPadding;
     writeLeaderClaim(learner.outbox, { claim: trust.claim, capabilities }, configText, isPadded);

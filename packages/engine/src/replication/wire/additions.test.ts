@@ -32,6 +32,7 @@ test('a member announces the extensions that 0.7.0 asks for', () => {
     confirmsSyncs: false,
     leaseKey: undefined,
     passwords: undefined,
+    passwordChangeMs: undefined,
   };
   assert.deepEqual(
     flagsOf((writer) => writeLeaderAddition(writer, { claim, capabilities }, false)),

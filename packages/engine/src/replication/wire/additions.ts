@@ -34,6 +34,8 @@ export interface LeaderCapabilities {
   readonly leaseKey: number | undefined;
   /** The session passwords of the ensemble; absent if the leader knows only public ones. */
   readonly passwords: PasswordState | undefined;
+  /** The time that is left of a change of the passwords, ms; absent if none has been counted. */
+  readonly passwordChangeMs: number | undefined;
 }
 
 /** The end of FOLLOWERINFO or OBSERVERINFO. */
@@ -117,7 +119,7 @@ export function writeLeaderAddition(
 export function readLeaderAddition(reader: JuteReader): LeaderAddition | null {
   const fields = readClaimFields(reader);
   const claim = claimIn(fields);
-  const { keeperMembers: ids, logsMoves, leaseKey } = fields;
+  const { keeperMembers: ids, logsMoves, leaseKey, passwordChangeMs } = fields;
   const capabilities = {
     keeperMembers: Array.isArray(ids) ? ids.filter(Number.isInteger) : undefined,
     logsMoves: logsMoves === true,
@@ -125,6 +127,7 @@ export function readLeaderAddition(reader: JuteReader): LeaderAddition | null {
     confirmsSyncs: fields.confirmsSyncs === true || logsMoves === true,
     leaseKey: Number.isSafeInteger(leaseKey) ? Number(leaseKey) : undefined,
     passwords: passwordStateIn(fields.passwords) ?? undefined,
+    passwordChangeMs: Number.isSafeInteger(passwordChangeMs) ? Number(passwordChangeMs) : undefined,
   };
   return claim && { claim, capabilities };
 }
