@@ -5,8 +5,8 @@
 import type { Allowance } from './allowance.ts';
 
 export const allowanceTable: Readonly<Record<AllowanceId, Allowance>> = {
-  // Known faults. One more has no allowance, so `--harm --seed 662985852` fails: a short session
-  // ends while its client waits at a cut-off leader.
+  // Known faults. One more has no allowance, so a seed of `--harm` can fail: a short session ends
+  // while its client waits at a cut-off leader.
   'leader-without-timers': {
     reason:
       'A leader whose timers do not run renews no lease, and is replaced only after ' +

@@ -156,3 +156,34 @@ test('a leader that steps down leaves no half of a question about a session in a
   cluster.advance(1500);
   assert.ok(client.isClosed || client.takeSummary().includes('#1'));
 });
+
+/** A member whose leader is silent, just after its lease has ended for the shortest sessions. */
+function afterLease() {
+  const state = running({ electionHoldMs: 5000 });
+  const { cluster, leader, near, far } = state;
+  const owner = cluster.open(far, { timeOut: 4000 });
+  cluster.isolate(leader);
+  // The election takes until after the end of the lease.
+  cluster.fabric.setSlow(near.host, far.host, 80);
+  cluster.fabric.setSlow(far.host, near.host, 80);
+  cluster.until(() => owner.isClosed);
+  assert.deepEqual([near.role, far.role], ['looking', 'looking']);
+  return { ...state, session: owner.session };
+}
+
+test('a client that a lease has disconnected is taken by an election that ends in a round', () => {
+  const { cluster, near, session } = afterLease();
+  const client = cluster.open(near, { timeOut: 4000, session });
+  cluster.until(() => client.isClosed || client.session !== null);
+  assert.deepEqual(client.takeSummary(), ['session 4000']);
+});
+
+test('such a client is refused after a round if the election does not end', () => {
+  const { cluster, near, session } = afterLease();
+  cluster.isolate(near);
+  const client = cluster.open(near, { timeOut: 4000, session });
+  cluster.advance(400);
+  assert.equal(client.isClosed, false);
+  cluster.advance(100);
+  assert.deepEqual([client.received, client.isClosed], [[], true]);
+});

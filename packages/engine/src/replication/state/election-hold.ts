@@ -9,7 +9,9 @@
  *
  * Handshakes wait as long, because a refused client finds no leader elsewhere either, and sleeps.
  * They have had no effect, so they go on whatever happens to the history. Their connections are
- * read meanwhile: a client that has left must not take its session from its next member.
+ * read meanwhile: a client that has left must not take its session from its next member. After the
+ * end of the lease they wait for a round, as at a member that serves (`SessionLease`): the election
+ * that follows a silent leader can end just after the shortest lease.
  *
  * This is safe because of six rules:
  *
@@ -117,7 +119,7 @@ export class ElectionHold implements HandshakeHolder, TimerListener {
     const { heldHandshakesMax, heldHandshakeBytesMax } = this.#context.limits;
     const hasRoom = this.#handshakes.size < heldHandshakesMax && sizeBytes <= heldHandshakeBytesMax;
     assert(this.#context.intake.opening.holder === this, 'handshakes wait only in a hold');
-    if (!hasRoom || !this.#keep(connection)) return false;
+    if (!hasRoom || !this.#keepHandshake(connection)) return false;
     this.#handshakes.add(connection);
     return true;
   }
@@ -162,7 +164,8 @@ export class ElectionHold implements HandshakeHolder, TimerListener {
     assert(this.#context.intake.opening.holder === this, 'the timer ends with the hold');
     this.#dueMs = Number.POSITIVE_INFINITY;
     for (const connection of this.#handshakes) {
-      if (!this.#keep(connection)) this.#context.intake.opening.refuseWithoutLeader(connection);
+      if (!this.#keepHandshake(connection))
+        this.#context.intake.opening.refuseWithoutLeader(connection);
     }
     this.#close('timeout');
     this.#context.endTurn();
@@ -177,10 +180,19 @@ export class ElectionHold implements HandshakeHolder, TimerListener {
     return session.hasMoved || session.closing || connection.isExpiring ? 'session' : null;
   }
 
-  /** Returns whether a connection may wait longer, and sets the timer for it (rule 6). */
-  #keep(connection: ClientConnection): boolean {
+  #keepHandshake(connection: ClientConnection): boolean {
+    return this.#keep(connection, connection.openedMs + this.#context.timeouts.roundMs);
+  }
+
+  /**
+   * Returns whether a connection may wait longer, and sets the timer for it (rule 6).
+   *
+   * @param atLeastUntilMs replaces an earlier end of the lease
+   */
+  #keep(connection: ClientConnection, atLeastUntilMs = Number.NEGATIVE_INFINITY): boolean {
     const { clock, lease } = this.#context;
-    const untilMs = Math.min(this.#sinceMs + this.limitMs, lease.serveUntilMs(connection));
+    const leasedMs = Math.max(lease.serveUntilMs(connection), atLeastUntilMs);
+    const untilMs = Math.min(this.#sinceMs + this.limitMs, leasedMs);
     const leftMs = Math.ceil(untilMs - clock.monotonicMs());
     if (leftMs > 0 && untilMs < this.#dueMs) {
       clock.cancelTimer(this.#timer);
