@@ -11,8 +11,9 @@ import { Database } from './database/database.ts';
 import { databaseMissing } from './database/history-proof.ts';
 import type { NeededFile } from './database/needed-files.ts';
 import { loadPasswords } from './database/password-file.ts';
+import type { Veto } from './database/recovery.ts';
 import type { ReplicaEvents } from './database/replica-events.ts';
-import { ReplicaStorage, type Veto } from './database/replica-storage.ts';
+import { ReplicaStorage } from './database/replica-storage.ts';
 import { Member } from './replication/member.ts';
 import { ClientIntake } from './requests/client-intake.ts';
 import { LeaderDuties } from './requests/leader-duties.ts';
@@ -124,12 +125,12 @@ export class Replica implements TimerListener {
   }
 
   get isWritingSnapshot(): boolean {
-    return this.#storage.isWritingSnapshot;
+    return this.#storage.snapshots.isWriting;
   }
 
   /** The paths of the snapshots that the last recovery could not use. */
   get damagedSnapshots(): readonly string[] {
-    return this.#storage.damagedSnapshots;
+    return this.#storage.recovery.damagedSnapshots;
   }
 
   /** The files that the next start will read. */
@@ -157,7 +158,7 @@ export class Replica implements TimerListener {
   start(veto: Veto | null = null): RecoveryReport {
     const { clock } = this.#ports;
     const startMs = clock.monotonicMs();
-    const report = this.#storage.recover(veto);
+    const report = this.#storage.recovery.recover(veto);
     this.#countRecovery(report, startMs, clock.monotonicMs());
     this.state.sessions.startIds(this.config.serverId, clock.wallMs());
     this.#startPasswords(report);
@@ -191,7 +192,7 @@ export class Replica implements TimerListener {
     this.intake.isServing = true;
     this.#duties.start();
     this.#events.onRecovered(report, orphans);
-    if ((report.replay?.recordCount ?? 0) > 0) this.#storage.beginSnapshot();
+    if ((report.replay?.recordCount ?? 0) > 0) this.#storage.snapshots.begin();
   }
 
   #startMember(member: Member, report: RecoveryReport): void {
@@ -279,22 +280,22 @@ export class Replica implements TimerListener {
 
   /** Starts a snapshot. Returns false when one is being written. */
   beginSnapshot(): boolean {
-    return this.#storage.beginSnapshot();
+    return this.#storage.snapshots.begin();
   }
 
   /** Reads a little of each needed file. If one is lost, warns, and writes the tree again. */
   checkFiles(): void {
-    if (!this.#isClosed) this.#storage.checkFiles();
+    if (!this.#isClosed) this.#storage.rescue.checkFiles();
   }
 
   /** Does the same once `close` is done. `done` can be called immediately. */
   saveTree(done: () => void): void {
-    this.#storage.saveTree(done);
+    this.#storage.rescue.saveTree(done);
   }
 
   /** Cancels and prevents `saveTree`. Call it before the directories are given up. */
   abandonTree(): void {
-    this.#storage.abandon();
+    this.#storage.rescue.abandon();
   }
 
   /**

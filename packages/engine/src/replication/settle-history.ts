@@ -48,7 +48,7 @@ export interface SettleEvents {
 
 function reload(context: MemberContext): void {
   context.hold.abandon('history');
-  context.storage.reload();
+  context.storage.replacement.reload();
   // A leader's snapshot can become durable after the role has ended. In the older epoch of a lost
   // disk, this member would rank below older histories and could help to elect one of them.
   context.loadEpochs();

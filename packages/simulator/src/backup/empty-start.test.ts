@@ -48,7 +48,7 @@ async function setUp(operations: readonly Operation[], storedIn: 'log' | 'snapsh
     cluster.start();
   };
   const takeSnapshots = () => {
-    for (const { replica } of cluster.members) replica?.member?.context.storage.beginSnapshot();
+    for (const { replica } of cluster.members) replica?.member?.context.storage.snapshots.begin();
     cluster.advance(100);
   };
   write(...operations);

@@ -100,7 +100,7 @@ function ensemble(startMs: number, history: MemberHistory = noId) {
       cluster.advance(20);
     },
     takeSnapshot() {
-      leader.replica?.member?.context.storage.beginSnapshot();
+      leader.replica?.member?.context.storage.snapshots.begin();
       cluster.advance(100);
     },
     removeLogs() {

@@ -353,7 +353,7 @@ for (const digestEnabled of [true, false]) {
 test('only the first drill after a gap reports it as new, and every plan names it', async () => {
   const { cluster, line, zxid: afterZxid, write, plan, runDrill } = await setUp([]);
   const zxid = write(create('/a'), create('/b'));
-  cluster.leader.replica?.member?.context.storage.beginSnapshot();
+  cluster.leader.replica?.member?.context.storage.snapshots.begin();
   cluster.advance(100);
   const snapshot = filesOf(cluster.leader).get(`snapshot.${zxid.toString(16)}`) as Uint8Array;
   const facts = { zxid, coveredZxid: zxid, digest: null, drilled: false, createdMs: 0 };

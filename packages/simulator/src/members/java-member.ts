@@ -115,7 +115,7 @@ class LogQueue {
     const { recent, state, storage } = this.#member.context;
     const [first] = this.#records;
     // The engine's snapshots rely on the log of the time in which they are written.
-    if (first === undefined || storage.isWritingSnapshot) return this.write();
+    if (first === undefined || storage.snapshots.isWriting) return this.write();
     const committed = this.#records.filter(({ zxid }) => zxid <= state.lastProcessedZxid);
     this.#note(
       `drops ${this.#records.length} proposals from ${formatZxid(first.zxid)} on, ${committed.length} of them committed`,

@@ -133,7 +133,7 @@ export const mutants: readonly Mutant[] = [
     name: 'truncation-in-memory-only',
     fault: 'TRUNC reloads the database without truncating the log',
     detectedBy: { script: 'synchronisation.test.ts', test: 'ZOOKEEPER-3701:' },
-    file: 'engine/database/replica-storage.js',
+    file: 'engine/database/history-replacement.js',
     find: 'truncateLog(disk, snapshots, logs, point, changer, isSaved)',
     replace: 'point',
   },

@@ -52,7 +52,7 @@ export const storageMutants: readonly Mutant[] = [
       script: 'synchronisation.test.ts',
       test: 'one TRUNC removes what only a former leader has, also from a separate dataLogDir',
     },
-    file: 'engine/database/replica-storage.js',
+    file: 'engine/database/history-replacement.js',
     find: 'truncateLog(disk, snapshots, logs, point, changer, isSaved)',
     replace: 'truncateLog(disk, snapshots, snapshots, point, changer, isSaved)',
   },

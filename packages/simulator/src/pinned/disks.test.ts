@@ -59,7 +59,7 @@ pin('damaged-log-after-cut', 'a snapshot beside an old log with a damaged zxid',
   const cluster = new ScriptedCluster({ withheld, ...withoutLongDiffs }).start();
   const [follower] = cluster.followers;
   write(cluster);
-  follower.replica?.member?.context.storage.beginSnapshot();
+  follower.replica?.member?.context.storage.snapshots.begin();
   write(cluster, '/next');
   cluster.isolate(follower);
   cluster.markDamaged(follower);

@@ -31,7 +31,7 @@ pin(
     leader.diskDelayMs = 5000;
     propose(cluster, admin, joining(cluster.member(1), 'observer'));
     cluster.advance(100);
-    cluster.member(2).replica?.member?.context.storage.beginSnapshot();
+    cluster.member(2).replica?.member?.context.storage.snapshots.begin();
     cluster.crash([leader]);
     admin.crash();
     leader.diskDelayMs = 0;

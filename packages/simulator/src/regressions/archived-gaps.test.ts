@@ -64,7 +64,7 @@ async function setUp(lost: Operation, first: Operation, config: Partial<ReplicaC
       contentOf: (path) => without(leader.disk.contentOf(path), zxid),
     });
   const takeSnapshot = () => {
-    leader.replica?.member?.context.storage.beginSnapshot();
+    leader.replica?.member?.context.storage.snapshots.begin();
     cluster.advance(100);
   };
   const sick = withoutEndAfter(lastZxid);

@@ -127,7 +127,7 @@ test('a former leader keeps its tree if its new leader fails during the snapshot
   const { cluster, old } = outage;
   remove(old, logsOf(old));
   cluster.fabric.heal();
-  cluster.until(() => old.replica?.member?.context.storage.isWritingSnapshot === true);
+  cluster.until(() => old.replica?.member?.context.storage.snapshots.isWriting === true);
   const leader = cluster.others(old).find(({ isUp }) => isUp) ?? assert.fail();
   cluster.crash([leader], 'kill');
   cluster.until(() => old.role === 'looking');

@@ -51,7 +51,7 @@ type Stage =
   | 'adopting'
   | 'over';
 
-/** The content of SNAP, and the leader's epoch. See `ReplicaStorage.adopt` for `sharedZxid`. */
+/** The content of SNAP, and the leader's epoch. See `HistoryReplacement.adopt` for `sharedZxid`. */
 interface Announced {
   readonly zxid: Zxid;
   readonly sharedZxid: Zxid | null;
@@ -193,7 +193,7 @@ export class HistoryTakeover implements TimerListener {
       // A log without a snapshot would not be recovered, so the history starts with an empty
       // snapshot.
       this.#stage = 'clearing';
-      storage.createDatabase();
+      storage.replacement.createDatabase();
       this.#context.onHistoryReplaced();
       this.#whenStored(() => this.#resumeAt(asZxid(0)));
     } else if (this.#applyProposals()) this.#succeed(ownZxid);
@@ -227,11 +227,11 @@ export class HistoryTakeover implements TimerListener {
     const { storage } = this.#context;
     const cut = (): void =>
       this.#closeLog(() => this.#context.attempt(() => this.#truncate(zxid, digest)));
-    if (!this.#cutsOnlyProposals(zxid) || !storage.findLoss()) return cut();
+    if (!this.#cutsOnlyProposals(zxid) || !storage.rescue.findLoss()) return cut();
     if (!this.#applyProposals(zxid)) return;
     assert(this.#cutsOnlyProposals(zxid), 'the tree has no proposal that is cut', zxid);
     this.#stage = 'clearing';
-    storage.rescueBeforeCut((error) => {
+    storage.rescue.beforeCut((error) => {
       if (this.#stage !== 'clearing') return;
       if (error === null) cut();
       else this.#fail({ code: 'historyNotWritten', cause: error.message });
@@ -243,14 +243,14 @@ export class HistoryTakeover implements TimerListener {
     const keepsTree = this.#cutsOnlyProposals(zxid);
     if (!keepsTree) hold.abandon('history');
     this.#isMemoryStale = true;
-    const error = storage.truncate(zxid, keepsTree);
+    const error = storage.replacement.truncate(zxid, keepsTree);
     if (error !== null) {
-      this.#replaceTree(() => storage.giveUp(error));
+      this.#replaceTree(() => storage.replacement.giveUp(error));
       return this.#checkCut(zxid, digest);
     }
     this.#whenStored(() => {
       if (keepsTree) this.#dropProposals(zxid);
-      else this.#replaceTree(() => storage.reload());
+      else this.#replaceTree(() => storage.replacement.reload());
       this.#checkCut(zxid, digest);
     });
   }
@@ -306,7 +306,7 @@ export class HistoryTakeover implements TimerListener {
       if (this.#isTooMuch(bytes)) clock.startTimer(1, this, 0);
     });
     this.#stage = { ...announced, snapshot, file, sinceMs: clock.monotonicMs() };
-    storage.receive(file, (error) => {
+    storage.replacement.receive(file, (error) => {
       assert(error !== null, 'a snapshot gets no name before it is adopted');
       if (this.isReceiving) this.#fail({ code: 'historyNotWritten', cause: error.message });
     });
@@ -326,7 +326,7 @@ export class HistoryTakeover implements TimerListener {
     // an older one, it could be elected by voters that are no quorum any more.
     const config = readConfigText(this.configText ?? state.tree.configText);
     if (config !== null) this.#context.membership.propose(config);
-    storage.adopt(sharedZxid, (error) => {
+    storage.replacement.adopt(sharedZxid, (error) => {
       if (error === null) {
         this.#isMemoryStale = false;
         // The snapshot contains everything that the epoch began with. If this member stayed in an

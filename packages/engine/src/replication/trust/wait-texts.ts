@@ -57,7 +57,7 @@ function ownText(standings: Standings, member: Waiter): string | null {
   const wait = `this member has no vote until a leader has synchronised it: ${cause.replace(/^./, (first) => first.toLowerCase())}`;
   if (!view.isVoter(own.sid) || standings.doAllCount) return wait;
   const withData = rows.filter(hasData).map(({ sid }) => sid);
-  if (withData.length === 0 && storage.veto) return storage.veto.message;
+  if (withData.length === 0 && storage.recovery.veto) return storage.recovery.veto.message;
   const isUsable = doubt === null ? canBeChosen(own) : isAcceptable(doubt);
   const where = withData.length > 0 ? `server ${withData.join(' or ')}` : 'a voter with data';
   const command =
