@@ -218,6 +218,12 @@ test('a member that runs ZooKeeper serves only when the clients have its passwor
   assert.ok(resumes(cluster, replaced, session));
 });
 
+function handOver(cluster: ScriptedCluster): void {
+  const { leader } = cluster;
+  assert.equal(leader.replica?.member?.stepDown(null), null);
+  cluster.until(() => leader.role === 'following');
+}
+
 /** Cuts the members off from each other until the leader gives up. */
 function outage(cluster: ScriptedCluster): void {
   const { leader } = cluster;
@@ -229,11 +235,7 @@ function outage(cluster: ScriptedCluster): void {
 
 /** Ways to end a leadership, and to wait for the next one. */
 const elections: Record<string, (cluster: ScriptedCluster) => void> = {
-  handovers: (cluster) => {
-    const { leader } = cluster;
-    assert.equal(leader.replica?.member?.stepDown(null), null);
-    cluster.until(() => leader.role === 'following');
-  },
+  handovers: handOver,
   'crashes of the leader': (cluster) => {
     const { leader } = cluster;
     cluster.crash([leader], 'kill');
@@ -336,6 +338,42 @@ test('an observer that runs ZooKeeper outside the configuration gets public pass
   assert.ok(!hasHistory());
   assert.ok(isPublic(cluster.open(master, { session: owner.session, timeOut }).session));
   cluster.until(hasHistory, 4 * cluster.tickTimeMs);
+});
+
+/** An ensemble with public passwords, for an observer of ZooKeeper outside its configuration. */
+function withOutsider() {
+  const cluster = new ScriptedCluster({ ensemble: throughFollower.ensemble, resetMs: 1 }).start();
+  /** Lets the observer join through a follower. Returns how long it waits for its history, ms. */
+  const join = (): number => {
+    const [master] = cluster.followers;
+    const epoch = ackEpoch(master.lastProcessedZxid, 0);
+    cluster.takeNotices();
+    const address = { host: master.host, port: 2191 };
+    new HostilePeer(cluster, 'observer').dialPort(address, hello(8, { isObserver: true }), epoch);
+    return cluster.until(() => cluster.notices.some((text) => /observer 8 .* gets a/.test(text)));
+  };
+  join();
+  assert.ok(isPublic(cluster.open(cluster.leader, { timeOut }).session));
+  return { cluster, join };
+}
+
+for (const [name, elect] of Object.entries(elections)) {
+  test(`${name} do not make an observer outside the configuration wait for passwords`, () => {
+    const { cluster, join } = withOutsider();
+    for (let count = 0; count < 3; count++) {
+      elect(cluster);
+      cluster.advanceTicks(1);
+      assert.ok(join() < 100);
+      cluster.advanceTicks(1);
+    }
+  });
+}
+
+test('passwords become secret after such an observer has left, in spite of elections', () => {
+  const { cluster } = withOutsider();
+  handOver(cluster);
+  const isSecret = () => cluster.leader.replica?.state.passwords.state.isPublic === false;
+  assert.ok(servedUntil(cluster, handOver, isSecret) < timeOut);
 });
 
 test('a restart of the member that runs ZooKeeper costs the other clients no connection', () => {

@@ -26,10 +26,7 @@ export class PasswordChoice {
 
   /** Chooses the kind and the secret, and tells the learners before any later answer. */
   update(): void {
-    const { passwords } = this.#context.state;
-    const before = passwords.state;
-    this.#choose();
-    if (passwords.state !== before) this.#master.announceHistory();
+    this.#choose(0);
   }
 
   onServing(): void {
@@ -42,15 +39,12 @@ export class PasswordChoice {
    * so that time does not count.
    */
   advance(): void {
-    const { clock, timeouts, state, lease } = this.#context;
-    const { passwords } = state;
-    const [before, nowMs] = [passwords.state, clock.monotonicMs()];
-    if (lease.pingedMs !== this.#pingedMs)
-      passwords.advance(Math.min(nowMs - this.#countedMs, timeouts.pingMs));
+    const { clock, timeouts, lease } = this.#context;
+    const nowMs = clock.monotonicMs();
+    const hasQuorum = lease.pingedMs !== this.#pingedMs;
+    this.#choose(hasQuorum ? Math.min(nowMs - this.#countedMs, timeouts.pingMs) : 0);
     this.#countedMs = nowMs;
     this.#pingedMs = lease.pingedMs;
-    this.#choose();
-    if (passwords.state !== before || before.isChanging) this.#master.announceHistory();
     this.#removedCount = this.#countRemoved();
   }
 
@@ -68,10 +62,19 @@ export class PasswordChoice {
     return view.isQuorum([ensemble.myId, ...voters.map(({ sid }) => sid)]);
   }
 
-  #choose(): void {
+  /** @param servedMs the time of service since the last call that had any */
+  #choose(servedMs: number): void {
     const { state, passwordMembers } = this.#context;
+    const { passwords } = state;
+    const announced = () => [passwords.state, passwords.leftMs, passwordMembers.expectedMs];
+    const before = announced();
+    if (servedMs > 0) {
+      passwords.advance(servedMs);
+      passwordMembers.advance(servedMs);
+    }
     const learners = this.#master.learners.filter(({ stage }) => stage >= LearnerStage.promised);
-    state.passwords.choose(passwordMembers.needPublic(learners), this.#removedCount);
+    passwords.choose(passwordMembers.needPublic(learners), this.#removedCount);
+    if (announced().some((each, at) => each !== before[at])) this.#master.announceHistory();
   }
 
   #countRemoved(): number {

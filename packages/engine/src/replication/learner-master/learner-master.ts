@@ -237,7 +237,7 @@ export class LearnerMaster implements PeerStreamEvents {
   /** @param configText the configuration of the NEWLEADER that follows; null when none does */
   #sendHistory(learner: LearnerHandler, configText: string | null): void {
     if (learner.claim === null) return;
-    const { trust, hold, joinTimeout, keeperMembers, state } = this.#context;
+    const { trust, hold, joinTimeout, keeperMembers, passwordMembers, state } = this.#context;
     const { leftMs } = state.passwords;
     const capabilities = {
       keeperMembers: keeperMembers.announced,
@@ -246,6 +246,7 @@ export class LearnerMaster implements PeerStreamEvents {
       leaseKey: this.leases.offer(learner),
       passwords: state.passwords.state,
       passwordChangeMs: leftMs === null ? undefined : Math.ceil(leftMs),
+      publicLearnerMs: passwordMembers.expectedMs || undefined,
     };
     const isPadded = configText !== null && joinTimeout.isPadding;
     writeLeaderClaim(learner.outbox, { claim: trust.claim, capabilities }, configText, isPadded);

@@ -334,6 +334,7 @@ export class Learner
     this.#context.keeperMembers.hearLeader(capabilities.keeperMembers);
     this.#context.state.passwords.adopt(capabilities.passwords ?? onlyPublic);
     this.#context.state.passwords.leftMs = capabilities.passwordChangeMs ?? null;
+    this.#context.passwordMembers.expectedMs = capabilities.publicLearnerMs ?? 0;
     this.#forwardedWrites.leaderChoosesPasswords = capabilities.passwords !== undefined;
     this.#context.hold.areMovesLogged = capabilities.logsMoves;
     // An observer master of 0.7.0 may follow ZooKeeper, and passes syncs on as they are.

@@ -8,11 +8,17 @@ import { parseClaimFields } from '../wire/history-claim.ts';
  * votes and when it joins. The votes also show an observer that follows through an observer master.
  */
 export class PasswordMembers {
-  readonly #context: Pick<MemberServices, 'config' | 'ensemble' | 'view'>;
+  /**
+   * The time of service for which a learner that needs public passwords is still expected, ms. One
+   * outside the configuration is known only while it is connected, and each election disconnects
+   * it. A learner takes this time from its leader.
+   */
+  expectedMs = 0;
+  readonly #context: Context;
   /** The last word of each member. */
   readonly #takesSecret = new Map<number, boolean>();
 
-  constructor(context: Pick<MemberServices, 'config' | 'ensemble' | 'view'>) {
+  constructor(context: Context) {
     this.#context = context;
   }
 
@@ -21,19 +27,28 @@ export class PasswordMembers {
   }
 
   /**
-   * Whether passwords have to be public. Null if that depends on a member that has not been heard.
+   * Whether passwords have to be public. Null if that depends on a member that has not been heard,
+   * or on a learner that may return.
    *
    * @param learners those that have accepted the epoch. They need not be members
    */
   needPublic(learners: readonly Learner[]): boolean | null {
-    const { config, ensemble, view } = this.#context;
+    const { config, ensemble, timeouts, view } = this.#context;
     for (const learner of learners) this.#hear(learner.sid, takesSecretPasswords(learner));
     const words = [...view.current.config.members.keys()]
       .filter((id) => id !== ensemble.myId)
       .map((id) => this.#takesSecret.get(id));
     if (config.publicSessionPasswords || words.includes(false)) return true;
-    if (learners.some((each) => each.hasPublicObserver || !takesSecretPasswords(each))) return true;
-    return words.includes(undefined) ? null : false;
+    if (learners.some((each) => each.hasPublicObserver || !takesSecretPasswords(each))) {
+      this.expectedMs = timeouts.syncLimitMs;
+      return true;
+    }
+    return words.includes(undefined) || this.expectedMs > 0 ? null : false;
+  }
+
+  /** Counts the time for which this leader has served. */
+  advance(elapsedMs: number): void {
+    this.expectedMs = Math.max(0, Math.floor(this.expectedMs - elapsedMs));
   }
 
   #hear(sid: number, takesSecret: boolean): void {
@@ -44,6 +59,8 @@ export class PasswordMembers {
 export function takesSecretPasswords({ addition }: Learner): boolean {
   return addition?.capabilities.takesSecretPasswords === true;
 }
+
+type Context = Pick<MemberServices, 'config' | 'ensemble' | 'timeouts' | 'view'>;
 
 interface Learner {
   readonly sid: number;

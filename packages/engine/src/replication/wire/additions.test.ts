@@ -33,6 +33,7 @@ test('a member announces the extensions that 0.7.0 asks for', () => {
     leaseKey: undefined,
     passwords: undefined,
     passwordChangeMs: undefined,
+    publicLearnerMs: undefined,
   };
   assert.deepEqual(
     flagsOf((writer) => writeLeaderAddition(writer, { claim, capabilities }, false)),

@@ -36,6 +36,8 @@ export interface LeaderCapabilities {
   readonly passwords: PasswordState | undefined;
   /** The time that is left of a change of the passwords, ms; absent if none has been counted. */
   readonly passwordChangeMs: number | undefined;
+  /** `PasswordMembers.expectedMs`; absent for 0. */
+  readonly publicLearnerMs: number | undefined;
 }
 
 /** The end of FOLLOWERINFO or OBSERVERINFO. */
@@ -119,15 +121,20 @@ export function writeLeaderAddition(
 export function readLeaderAddition(reader: JuteReader): LeaderAddition | null {
   const fields = readClaimFields(reader);
   const claim = claimIn(fields);
-  const { keeperMembers: ids, logsMoves, leaseKey, passwordChangeMs } = fields;
+  const { keeperMembers: ids, logsMoves } = fields;
   const capabilities = {
     keeperMembers: Array.isArray(ids) ? ids.filter(Number.isInteger) : undefined,
     logsMoves: logsMoves === true,
     // In 0.7.0, moves are logged only under a leader that runs Meerkat.
     confirmsSyncs: fields.confirmsSyncs === true || logsMoves === true,
-    leaseKey: Number.isSafeInteger(leaseKey) ? Number(leaseKey) : undefined,
+    leaseKey: integerIn(fields.leaseKey),
     passwords: passwordStateIn(fields.passwords) ?? undefined,
-    passwordChangeMs: Number.isSafeInteger(passwordChangeMs) ? Number(passwordChangeMs) : undefined,
+    passwordChangeMs: integerIn(fields.passwordChangeMs),
+    publicLearnerMs: integerIn(fields.publicLearnerMs),
   };
   return claim && { claim, capabilities };
+}
+
+function integerIn(field: unknown): number | undefined {
+  return Number.isSafeInteger(field) ? Number(field) : undefined;
 }
