@@ -39,7 +39,7 @@ export class FolderStore implements ObjectStore {
     }
   }
 
-  async get(key: string): Promise<Chunks | null> {
+  async get(key: string): Promise<AsyncIterableIterator<Uint8Array> | null> {
     const path = join(this.address, key);
     try {
       const file = await this.#files.read(path).catch(nullOn('ENOENT'));
@@ -51,7 +51,7 @@ export class FolderStore implements ObjectStore {
     }
   }
 
-  async *list(prefix: string, afterKey = ''): AsyncGenerator<string> {
+  async *list(prefix: string, afterKey = ''): AsyncIterableIterator<string> {
     try {
       yield* this.#walk('', prefix, afterKey);
     } catch (cause) {

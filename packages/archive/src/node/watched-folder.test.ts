@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
 import { execFileSync } from 'node:child_process';
-import { constants, mkdtempSync, openSync, rmSync } from 'node:fs';
+import { closeSync, constants, mkdtempSync, openSync, rmSync } from 'node:fs';
 import { writeFile } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
@@ -38,6 +38,46 @@ test('a folder fails while a call hangs, and works again afterwards', {
   assert.throws(() => openSync(pipe, flags), { code: 'ENXIO' });
   assert.equal(await store.putIfAbsent('a', [Uint8Array.of(7)]), true);
   assert.deepEqual([...(await collect((await store.get('a')) ?? [], 10))], [7]);
+});
+
+/** Waits until the last reader of a pipe has closed it. */
+async function untilClosed(pipe: string): Promise<void> {
+  for (;;) {
+    try {
+      closeSync(openSync(pipe, constants.O_WRONLY | constants.O_NONBLOCK));
+    } catch (error) {
+      return assert.equal((error as NodeJS.ErrnoException).code, 'ENXIO');
+    }
+    await nextTurn();
+  }
+}
+
+/** Opens an object that is a pipe, which shows whether the store still has it open. */
+async function openPipe(store: WatchedFolder, key: string) {
+  const path = join(store.address, key);
+  execFileSync('mkfifo', [path]);
+  const [content] = await Promise.all([store.get(key), writeFile(path, '')]);
+  return { path, content: content ?? assert.fail() };
+}
+
+const withPipes = { skip: process.platform === 'win32', timeout: 30_000 };
+
+test('an object is closed if another call hangs before its first part', withPipes, async (t) => {
+  const store = watchedFolder(t);
+  const { path, content } = await openPipe(store, 'opened');
+  execFileSync('mkfifo', [join(store.address, 'hanging')]);
+  const hanging = store.get('hanging');
+  t.mock.timers.tick(1000);
+  await assert.rejects(hanging, silence);
+  await assert.rejects(collect(content, 10), silence);
+  await writeFile(join(store.address, 'hanging'), '');
+  await untilClosed(path);
+});
+
+test('an object is closed if its reader gives up before the first part', withPipes, async (t) => {
+  const { path, content } = await openPipe(watchedFolder(t), 'opened');
+  await content.return?.();
+  await untilClosed(path);
 });
 
 test('a large object may take long while its parts get through', async (t) => {

@@ -24,12 +24,15 @@ export class WatchedFolder extends FolderStore {
     return this.#watch((allow) => super.putIfAbsent(key, this.#written(content, allow)));
   }
 
-  override async get(key: string): Promise<Chunks | null> {
-    const content = await this.#watch(() => super.get(key), close);
+  override async get(key: string): Promise<AsyncIterableIterator<Uint8Array> | null> {
+    const content = await this.#watch(
+      () => super.get(key),
+      async (late) => void (await late?.return?.()),
+    );
     return content && this.#watchEach(content);
   }
 
-  override list(prefix: string, afterKey?: string): AsyncGenerator<string> {
+  override list(prefix: string, afterKey?: string): AsyncIterableIterator<string> {
     return this.#watchEach(super.list(prefix, afterKey));
   }
 
@@ -55,20 +58,24 @@ export class WatchedFolder extends FolderStore {
     }
   }
 
-  async *#watchEach<T>(items: AsyncIterable<T> | Iterable<T>): AsyncGenerator<T> {
-    const iterator = (async function* () {
-      yield* items;
-    })();
-    try {
-      for (;;) {
-        const next = await this.#watch(() => iterator.next());
-        if (next.done) return;
-        yield next.value;
-      }
-    } finally {
-      // This waits for an overdue call.
-      iterator.return().catch(() => {});
-    }
+  /** Ends `items` after a failure or a `return`, also before the first item. */
+  #watchEach<T>(items: AsyncIterator<T>): AsyncIterableIterator<T> {
+    // The end of `items` waits for an overdue call, so it is not awaited.
+    const end = (): void => void items.return?.().catch(() => {});
+    return {
+      next: () =>
+        this.#watch(() => items.next()).catch((error: unknown) => {
+          end();
+          throw error;
+        }),
+      async return() {
+        end();
+        return { done: true, value: undefined };
+      },
+      [Symbol.asyncIterator]() {
+        return this;
+      },
+    };
   }
 
   /** @param discard receives the result of an overdue call */
@@ -108,11 +115,6 @@ export class WatchedFolder extends FolderStore {
     const advice = 'Check its mount, and the server of its file system.';
     return new StoreError(`use ${this.address}`, 'the folder does not answer', advice);
   }
-}
-
-/** Closes the file of an object. A generator that has not begun would not end its source. */
-async function close(content: Chunks | null): Promise<void> {
-  for await (const _ of content ?? []) break;
 }
 
 /** Sets the time that a call still has. Throws if the call is overdue already. */
