@@ -33,10 +33,14 @@ import {
   startOfJournal,
   Written,
 } from '@meerkat/subtree';
-import { hash } from '#packages/server/dist/admin/writes/plan-digest.js';
+import { digests } from '#packages/server/dist/admin/writes/plan-digest.js';
 import { findProgressPlace } from '#packages/subtree/dist/apply/progress-znode.js';
 import { until } from '../../harness/until.ts';
-import { type AdminServer, startAdminServer } from '../../support/admin/admin-servers.ts';
+import {
+  type AdminServer,
+  adminKeys,
+  startAdminServer,
+} from '../../support/admin/admin-servers.ts';
 import { ApiUser, accepted, aclFor, refused } from '../../support/admin/api-user.ts';
 import { superuserKey } from '../../support/admin/superuser.ts';
 
@@ -240,7 +244,7 @@ describe('a change of a subtree does what its preview said', () => {
     await createChildren('/long', 80_000);
     const series = {
       plan: (tree: LiveTree) => planDeletion(tree, '/long'),
-      hash,
+      digests,
     };
     const { apply } = await checkSeries(clientLiveTree(zk, 1_048_575), series, false);
     await zk.setData('/long/1009000', 'newer');
@@ -375,5 +379,31 @@ describe('a change of a subtree does what its preview said', () => {
       await assert.rejects(zk.setAcl('/probed', openAcl, { expect: { czxid } }), NoAuthError);
     }
     await assert.rejects(zk.setAcl('/own', openAcl, { expect: { version: 6 } }), BadVersionError);
+  });
+});
+
+test('the digest of a preview holds after a change of the memory limit', async (t) => {
+  const { server, url } = await startAdminServer({ ...superuserKey, memoryLimit: '512M' });
+  t.after(() => server.stop());
+  const port = Number(new URL(url).port);
+  const api = new ApiUser(url).as('super:s3');
+  // The names take two runs of the small limit, and one of the large. The newest sort first.
+  const names = Array.from({ length: 3000 }, (_, n) => `${9999 - n}`.padEnd(1000, 'n'));
+  const zk = await connect(server.connectString);
+  await zk.create('/wide');
+  await Promise.all(names.map((name) => zk.create(`/wide/${name}`)));
+  await zk.close();
+  const copy = '/copy?from=/wide&to=/copy';
+  const copied = await accepted<ImportReport>(api.send('POST', `${copy}&dryRun`, { json: {} }));
+  const deletion = await accepted<DeletePreview>(api.delete('/wide?recursive&dryRun'));
+  await server.stop();
+  await server.restart({ config: { ...adminKeys(port), ...superuserKey, memoryLimit: '4G' } });
+  await until(
+    'the admin server answers',
+    async () => (await fetch(`${url}/health/ready`).catch(() => undefined))?.ok,
+  );
+  await accepted(api.send('POST', `${copy}&digest=${copied.digest}`, { json: {} }));
+  assert.deepEqual(await accepted(api.delete(`/wide?recursive&digest=${deletion.digest}`)), {
+    deleted: 3001,
   });
 });

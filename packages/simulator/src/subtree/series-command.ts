@@ -13,6 +13,7 @@ import {
 } from '@meerkat/subtree';
 import { Command } from './command.ts';
 import type { SeriesJob, SeriesRun } from './job.ts';
+import { plainDigests } from './plain-digests.ts';
 import type { SubtreeWorld } from './subtree-world.ts';
 
 /** Runs the production code of a series, in place of the shell and the HTTP API. */
@@ -62,7 +63,7 @@ export class SeriesCommand extends Command {
     const { job } = run;
     const series: Series = {
       plan: (each) => plansOf(job, each),
-      ...(job.isConfirmed && { hash: (texts) => [...texts].join('\n') }),
+      ...(job.isConfirmed && { digests: plainDigests }),
     };
     const shown = job.isConfirmed ? await previewSeries(tree, series) : null;
     if (shown !== null)

@@ -10,9 +10,12 @@ import {
   planCopy,
   planDeletion,
   planImport,
+  planMove,
+  previewSeries,
   type Series,
   Written,
 } from '@meerkat/subtree';
+import { plainDigests as digests } from './plain-digests.ts';
 import { runScript } from './run-script.ts';
 
 /** Each znode of the tree takes a plan of its own, which is made again before it is written. */
@@ -35,13 +38,12 @@ async function write(tree: LiveTree, series: Series, afterCheck?: () => Promise<
   return written;
 }
 
-const hash = (texts: Iterable<string>): string => [...texts].join();
 const copy: Series = { plan: (tree) => planCopy(tree, '/app', '/copy') };
 const sequential = { mode: 'persistentSequential' } as const;
 const exported = ['/', '/a'].map((path) => ({ path, data: utf8('new'), acl: openAclUnsafe }));
 const confirmedImport: Series = {
   plan: (tree) => planImport(tree, '/app', exported, { overwrite: true }),
-  hash,
+  digests,
 };
 
 scripted('a long import goes on below a znode that it has overwritten', async (zk, tree) => {
@@ -57,7 +59,7 @@ scripted('a long import stops at a value that is newer than its check', async (z
 
 scripted('a long copy fails if the last znodes of its preview are gone', async (zk, tree) => {
   await zk.create('/app/a');
-  const writing = write(tree, { ...copy, hash }, () => zk.delete('/app/a'));
+  const writing = write(tree, { ...copy, digests }, () => zk.delete('/app/a'));
   await assert.rejects(writing, ChangedSeriesError);
 });
 
@@ -98,3 +100,35 @@ scripted('a deletion does not count a parent that another client has deleted', a
   const deletion: Series = { plan: (each) => planDeletion(each, '/app', { partWritesMax: 1 }) };
   assert.equal((await write({ ...tree, write: hasty }, deletion)).editCount, 1);
 });
+
+const plans: Record<string, Series['plan']> = {
+  'a deletion': (tree) => planDeletion(tree, '/app'),
+  'a copy': (tree) => planCopy(tree, '/app', '/copy'),
+  'a copy into its source': (tree) => planCopy(tree, '/app', '/app/a/copy'),
+  'a move': (tree) => planMove(tree, '/app', '/moved'),
+  'an import': (tree) => confirmedImport.plan(tree),
+};
+
+for (const [name, plan] of Object.entries(plans)) {
+  scripted(`the digest of ${name} does not depend on runs and plans`, async (zk, tree) => {
+    for (const child of ['c'.repeat(40), 'b'.repeat(40), 'a', 'a/z', 'a/y'])
+      await zk.create(`/app/${child}`);
+    const allDigests = async (): Promise<string[]> => {
+      const found = new Set<string>();
+      for (const namesBytesMax of [1, undefined]) {
+        for (const planZnodesMax of [1, 2, 3, 100]) {
+          const limits = { planZnodesMax, keptSeriesBytesMax: 0 };
+          const cut = { ...tree, namesBytesMax, limits };
+          found.add((await previewSeries(cut, { plan, digests })).digest);
+        }
+      }
+      return [...found];
+    };
+    const before = await allDigests();
+    assert.equal(before.length, 1);
+    await zk.setData('/app/a', 'newer');
+    const after = await allDigests();
+    assert.equal(after.length, 1);
+    assert.notEqual(after[0], before[0]);
+  });
+}

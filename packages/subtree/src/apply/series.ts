@@ -6,7 +6,7 @@ import { subtreeLimits } from '../base/limits.ts';
 import { observePhase } from '../base/phases.ts';
 import { PlanError } from '../base/plan-error.ts';
 import { PlanChecker, type ScheduledPlan, schedulePlan } from '../check/check-plan.ts';
-import { factsOf } from '../check/plan-report.ts';
+import { factsOf, unorderedFactsOf } from '../check/plan-report.ts';
 import { Preview } from '../check/preview.ts';
 import type { EditPlan } from '../plan/edit-plan.ts';
 import type { LiveTree, ReadableTree } from '../tree/live-tree.ts';
@@ -18,18 +18,29 @@ export interface Series<Tree extends ReadableTree = LiveTree> {
   /** Yields its plans. They are the same each time while the tree is. */
   plan(tree: Tree): AsyncIterable<EditPlan>;
   /**
-   * Returns a digest of texts. A series with it writes only the plans that it has checked. One
-   * without it has shown no preview, and writes the plans that it makes last.
+   * A series with digests writes only the plans that it has checked. One without them has shown no
+   * preview, and writes the plans that it makes last.
    */
-  readonly hash?: (texts: Iterable<string>) => string;
+  readonly digests?: Digests;
   /** Number of its znodes, if that is known. */
   readonly total?: number | undefined;
+}
+
+/** The hash functions of a series. */
+export interface Digests {
+  /** Returns a digest of texts in their order. */
+  hash(texts: Iterable<string>): string;
+  /** Begins a digest that does not depend on the order of its texts. */
+  newSum(): { add(text: string): void; digest(): string };
 }
 
 /** A series after its check. */
 export interface CheckedSeries {
   readonly preview: Preview;
-  /** Changes with the plans, and with each znode that they hold; empty without a `hash`. */
+  /**
+   * Changes with the edits and their znodes, but not with their order or their division into plans,
+   * which follow the limits of a member. Empty without `digests`.
+   */
   readonly digest: string;
   /**
    * Writes the series. Its preview must have no conflicts.
@@ -49,7 +60,7 @@ export class ChangedSeriesError extends PlanError {
 export async function previewSeries<Tree extends ReadableTree>(
   tree: Tree,
   series: Series<Tree>,
-  onPlan: (plan: EditPlan, preview: Preview, digest: string) => Promise<void> = async () => {},
+  onPlan: (plan: EditPlan, preview: Preview) => Promise<void> = async () => {},
 ): Promise<Pick<CheckedSeries, 'preview' | 'digest'>> {
   const advance = observePhase(tree.observer, {
     name: 'Checking',
@@ -57,14 +68,14 @@ export async function previewSeries<Tree extends ReadableTree>(
     total: series.total,
   });
   const preview = new Preview();
-  const digests: string[] = [];
+  const sum = series.digests?.newSum();
   for await (const plan of series.plan({ ...tree, observer: () => advance(0) })) {
     preview.add(plan);
-    digests.push(digestOf(series, plan));
-    await onPlan(plan, preview, digests.at(-1) as string);
+    if (sum !== undefined) for (const fact of unorderedFactsOf(plan)) sum.add(fact);
+    await onPlan(plan, preview);
     advance(plan.edits.length + plan.conflicts.length);
   }
-  return { preview, digest: series.hash?.(digests) ?? '' };
+  return { preview, digest: sum?.digest() ?? '' };
 }
 
 /**
@@ -81,20 +92,16 @@ export async function checkSeries(
   const digests: string[] = [];
   const kept: ScheduledPlan[] = [];
   let [bytes, parts] = [0, 0];
-  const { preview, digest } = await previewSeries(
-    tree,
-    series,
-    async (unchecked, sum, ownDigest) => {
-      const plan = await checker.add(unchecked);
-      sum.refuse(plan.schedule.obstacles);
-      sum.isExact &&= plan.isExact;
-      digests.push(ownDigest);
-      parts += plan.schedule.parts.length;
-      bytes += memoryOfPlan(plan);
-      if (bytes <= (tree.limits ?? subtreeLimits).keptSeriesBytesMax) kept.push(plan);
-      else kept.length = 0;
-    },
-  );
+  const { preview, digest } = await previewSeries(tree, series, async (unchecked, sum) => {
+    digests.push(digestOf(series, unchecked));
+    const plan = await checker.add(unchecked);
+    sum.refuse(plan.schedule.obstacles);
+    sum.isExact &&= plan.isExact;
+    parts += plan.schedule.parts.length;
+    bytes += memoryOfPlan(plan);
+    if (bytes <= (tree.limits ?? subtreeLimits).keptSeriesBytesMax) kept.push(plan);
+    else kept.length = 0;
+  });
   preview.refuse(await checker.finish(isDryRun || parts > 1));
   const apply = (written: Written): Promise<void> => {
     const phase = { name: 'Writing', unit: 'znode', total: written.editCount + preview.editCount };
@@ -137,16 +144,16 @@ async function* plannedAgain(
     const [conflict] = [...plan.conflicts, ...plan.schedule.obstacles];
     if (conflict !== undefined)
       throw new ChangedSeriesError(`Cannot go on: ${conflict.path} ${conflict.reason}.`);
-    if (series.hash !== undefined && digestOf(series, plan) !== digests[at++]) {
+    if (series.digests !== undefined && digestOf(series, plan) !== digests[at++]) {
       const near = plan.edits[0] === undefined ? '' : ` near ${plan.edits[0].path}`;
       throw new ChangedSeriesError(`Cannot go on: a znode${near} has changed since the plan.`);
     }
     yield plan;
   }
-  if (series.hash !== undefined && at < digests.length)
+  if (series.digests !== undefined && at < digests.length)
     throw new ChangedSeriesError('Cannot go on: the last znodes were deleted since the plan.');
 }
 
-function digestOf({ hash }: Pick<Series, 'hash'>, plan: EditPlan): string {
-  return hash?.(factsOf(plan, plan.present.keys())) ?? '';
+function digestOf({ digests }: Pick<Series, 'digests'>, plan: EditPlan): string {
+  return digests?.hash(factsOf(plan, plan.present.keys())) ?? '';
 }

@@ -1,5 +1,7 @@
+import { parentOf } from '@meerkat/protocol';
 import { type Edit, isTemporaryAcl } from '../plan/edit.ts';
 import type { EditConflict, EditPlan, PlanNote } from '../plan/edit-plan.ts';
+import type { LiveZnode } from '../tree/live-tree.ts';
 import type { CheckedPlan } from './check-plan.ts';
 import { writesBytes } from './parts.ts';
 
@@ -59,4 +61,21 @@ export function* factsOf({ edits, present }: EditPlan, paths: Iterable<string>):
     const mzxid = znode.data !== undefined || edited.has(path) ? znode.mzxid : '';
     yield `${path}\0${znode.czxid} ${mzxid} ${znode.aversion}\0`;
   }
+}
+
+/**
+ * Yields a text for each edit of a plan, with its znode and its parent, and for each other znode
+ * whose value the plan has read. A series has the same texts wherever its plans end: the ancestors
+ * that several plans hold get none of their own.
+ */
+export function* unorderedFactsOf({ edits, present }: EditPlan): Generator<string> {
+  const stateOf = (znode?: LiveZnode) => znode && `${znode.czxid} ${znode.mzxid} ${znode.aversion}`;
+  const edited = new Set<string>();
+  for (const { type, path } of edits) {
+    edited.add(path);
+    const parent = present.get(parentOf(path));
+    yield `${type} ${path}\0${stateOf(present.get(path))} ${parent?.czxid} ${parent?.aversion}`;
+  }
+  for (const [path, znode] of present)
+    if (znode.data !== undefined && !edited.has(path)) yield `${path}\0${stateOf(znode)}`;
 }

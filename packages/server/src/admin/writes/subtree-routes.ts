@@ -43,7 +43,7 @@ import { linesType } from '../znodes/routes.ts';
 import type { TreeReader } from '../znodes/tree-reader.ts';
 import { found, validPath } from '../znodes/znode-errors.ts';
 import { importedZnodes } from './imported-znodes.ts';
-import { hash, requireDigest } from './plan-digest.ts';
+import { digests, hash, requireDigest } from './plan-digest.ts';
 import { conflictError, stoppedError } from './stopped-error.ts';
 import { expectedVersion } from './write-arguments.ts';
 import type { WriteSessions } from './write-sessions.ts';
@@ -88,7 +88,7 @@ export class SubtreeRoutes {
           from,
           await this.#admin.main.ask('subtreeSize', request.visitor, from),
         ).znodes;
-        const series = { plan: (tree: LiveTree) => plan(tree, from, to), hash, total };
+        const series = { plan: (tree: LiveTree) => plan(tree, from, to), digests, total };
         return this.#transfer({ request, reply }, series, request.query);
       });
     }
@@ -102,7 +102,7 @@ export class SubtreeRoutes {
         const { znodes, text } = importedZnodes(request.body);
         const flags = { overwrite: isSet(query.overwrite), ignoreAcls: isSet(query.ignoreAcls) };
         const plan = (tree: LiveTree) => planImport(tree, path, znodes(), flags);
-        return this.#transfer({ request, reply }, { plan, hash }, query, [
+        return this.#transfer({ request, reply }, { plan, digests }, query, [
           text,
           JSON.stringify(flags),
         ]);
@@ -115,7 +115,7 @@ export class SubtreeRoutes {
    */
   async #previewDeletion(call: Call, path: string, query: DeleteQuery): Promise<DeletePreview> {
     const total = await this.#deletedCount(call, path, query);
-    const series = { plan: (tree: ReadableTree) => planDeletion(tree, path), hash, total };
+    const series = { plan: (tree: ReadableTree) => planDeletion(tree, path), digests, total };
     const { preview, digest } = await this.#read(call, (tree) => previewSeries(tree, series));
     if (preview.conflicts[0] !== undefined) throw conflictError(preview.conflicts[0]);
     return {
@@ -138,7 +138,7 @@ export class SubtreeRoutes {
     const series = {
       plan: (tree: LiveTree) => planDeletion(tree, path, { isUnconditional, rootVersion }),
       total: await this.#deletedCount(call, path, query),
-      ...(!isUnconditional && { hash }),
+      ...(!isUnconditional && { digests }),
     };
     const attemptsMax =
       isUnconditional && isSet(query.inParts) ? adminLimits.deletionAttemptsMax : 1;

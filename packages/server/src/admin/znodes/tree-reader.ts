@@ -67,7 +67,6 @@ export class TreeReader {
     let batch: { requests: PageRequest[]; pages: Promise<(NamePage | Unread)[]> } | null = null;
     const tree: ReadableTree = {
       chroot: '',
-      // The runs decide the order of a walk, and so its digest: they cannot follow the free memory.
       namesBytesMax: Math.min(
         adminLimits.walkedNamesBytesMax,
         adminLimits.walkedNamesShare * memory.limits.memoryBytes,
