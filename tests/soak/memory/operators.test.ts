@@ -51,6 +51,17 @@ test('an operator deletes a leak whose list of children has no room', async (t) 
   assertWithinCap(t, small);
 });
 
+test('a full member refuses a past state whose names have no room, and goes on', async (t) => {
+  const { small, client, ask } = await startWithClient(t);
+  // The names fill the quota, so a second copy of them exceeds the cap with any Node.js.
+  await fill(client, small, 2000, (n) => create(`/leak/${'n'.repeat(1000)}${n}`));
+  const past = await ask('GET', `/api/v1/past/znodes/leak?at=${new Date().toISOString()}`);
+  assert.match(past, /"code":"TOOLARGE".*too much memory; the memory has no room for a second/);
+  await until('the memory is free again', () => sharesOf(small).now < 0.855);
+  await assertOthersContinue(t, small);
+  assertWithinCap(t, small);
+});
+
 for (const size of [4000, 500_000]) {
   test(`a full member does a small undo, and builds no second tree of values of ${size} bytes`, async (t) => {
     const { small, client, ask } = await startWithClient(t);
