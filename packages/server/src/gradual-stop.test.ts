@@ -4,14 +4,13 @@ import { ManualClock } from '@meerkat/world';
 import { serverLimits } from './base/limits.ts';
 import { GradualStop } from './gradual-stop.ts';
 
-const { underWayMin, lastClientsMax, moveMsMax, durationMsMax, answerMsMax, stepMs } =
-  serverLimits.gradualStop;
+const { underWayMin, moveMsMax, durationMsMax, answerMsMax, stepMs } = serverLimits.gradualStop;
 
 interface Others {
   /** The time in which they admit one client, ms. */
   readonly admitMs: number;
-  /** The time that a move takes beyond the pause of its client and the queue, ms. */
-  readonly delayMsOf?: (client: number) => number;
+  /** The time that each move takes beyond the pause of its client and the queue, ms. */
+  readonly delayMs?: number;
   readonly seesMoves?: boolean;
   /** Until when each client has a pending write, ms. */
   readonly writesUntilMs?: number;
@@ -27,8 +26,7 @@ function stop(count: number, others: Others) {
   const startMs = clock.monotonicMs();
   const now = (): number => clock.monotonicMs() - startMs;
   const movedMs = new Map<number, number>();
-  const [closed, closedMs] = [[] as number[], [] as number[]];
-  const result = { tookMs: -1, longestMoveMs: 0, firstClosedMs: -1, closed, closedMs };
+  const result = { tookMs: -1, longestMoveMs: 0, firstClosedMs: -1, closed: [] as number[] };
   let busyUntilMs = 0;
   const member = {
     seesMoves: () => seesMoves,
@@ -37,8 +35,7 @@ function stop(count: number, others: Others) {
     close: (client: number) => {
       if (result.closed.push(client) === 1) result.firstClosedMs = now();
       busyUntilMs = Math.max(busyUntilMs, now() + 500) + admitMs;
-      movedMs.set(client, busyUntilMs + (others.delayMsOf?.(client) ?? 0));
-      result.closedMs.push(now());
+      movedMs.set(client, busyUntilMs + (others.delayMs ?? 0));
       result.longestMoveMs = Math.max(result.longestMoveMs, busyUntilMs - now());
     },
     hasMoved: (client: number) => (movedMs.get(client) ?? Infinity) <= now(),
@@ -55,7 +52,7 @@ function stop(count: number, others: Others) {
 
 test('a member with few clients stops at once, and so does one that sees no moves', () => {
   for (const { tookMs, closed } of [
-    stop(lastClientsMax, { admitMs: 1 }),
+    stop(serverLimits.gradualStop.lastClientsMax, { admitMs: 1 }),
     stop(5000, { admitMs: 1, seesMoves: false }),
   ]) {
     assert.deepEqual([tookMs, closed], [0, []]);
@@ -75,23 +72,10 @@ test('clients move as fast as the others admit them, and none waits for long', (
   }
 });
 
-test('members that are slow to answer, but have room, get all clients before the time is over', () => {
-  const { tookMs, closed } = stop(7000, { admitMs: 10, delayMsOf: () => 800 });
-  assert.ok(tookMs < 7000 * 10 + 10_000, `${tookMs} ms`);
-  assert.ok(7000 - closed.length <= lastClientsMax, 'few are left to the stop itself');
-});
-
-test('few further clients leave while some wait much longer than the others', () => {
-  const isStarved = (client: number): boolean => client >= 2000 && client < 2040;
-  const { closedMs } = stop(7000, {
-    admitMs: 10,
-    delayMsOf: (client) => (isStarved(client) ? 3500 : 0),
-  });
-  const closedWithin = (fromMs: number): number =>
-    closedMs.filter((ms) => ms >= fromMs && ms < fromMs + 1000).length;
-  const starvedMs = closedMs[2039] as number;
-  assert.ok(closedWithin(starvedMs - 1000) >= 90);
-  assert.ok(closedWithin(starvedMs + 3000) <= 30, `${closedWithin(starvedMs + 3000)} clients`);
+test('members that have room, but are slow to answer, get all clients in time', () => {
+  const { tookMs, closed } = stop(7000, { admitMs: 10, delayMs: 1000 });
+  assert.ok(tookMs < durationMsMax, `${tookMs} ms`);
+  assert.ok(7000 - closed.length <= serverLimits.gradualStop.lastClientsMax);
 });
 
 test('a member stops if no client moves, and if all would take too long', () => {
@@ -101,7 +85,7 @@ test('a member stops if no client moves, and if all would take too long', () => 
 
 test('if all members stop, each does so before the leader can expire its short sessions', () => {
   const { tookMs, closed } = stop(5000, { admitMs: Infinity, timeoutMs: 4000 });
-  assert.deepEqual([tookMs, closed.length], [2000, underWayMin]);
+  assert.deepEqual([tookMs, closed.length], [2000, Math.ceil(5000 / 60)]);
 });
 
 test('sessions that end do not count as moves', () => {

@@ -7,8 +7,7 @@ import { serverLimits } from './base/limits.ts';
  * The member serves the other clients meanwhile.
  *
  * As many clients are under way as have moved lately, so their number grows until a move takes
- * that long. A throttled member needs a second for a move even without a queue, so that time is as
- * long as the session timeout allows. The history shows the moves. The last clients are left to the stop itself, and so are
+ * that long. The history shows the moves. The last clients are left to the stop itself, and so are
  * all if none moves: the other members may be stopping too. That has to show before the leader
  * expires a client that is under way, whose last ping can be a third of its timeout old.
  */
@@ -23,6 +22,11 @@ export class GradualStop<Client> implements TimerListener {
   #movesMs: number[] = [];
   #lastMoveMs: number;
   readonly #endMs: number;
+  /**
+   * A busy, throttled member is slow to answer even without a queue, and lets handshakes come first
+   * only when they queue. The moves alone would then keep too few under way to finish in time.
+   */
+  readonly #underWayMin: number;
 
   /** @param clients in the order in which they are to move */
   constructor(clock: Clock, host: StoppingMember<Client>, clients: readonly Client[]) {
@@ -31,18 +35,21 @@ export class GradualStop<Client> implements TimerListener {
     this.#served = clients.toReversed();
     this.#lastMoveMs = clock.monotonicMs();
     this.#endMs = this.#lastMoveMs + gradualStop.durationMsMax;
+    const { share, countMax } = gradualStop.underWayShare;
+    const shareCount = Math.min(Math.ceil(clients.length * share), countMax);
+    this.#underWayMin = Math.max(gradualStop.underWayMin, shareCount);
   }
 
   /** Takes the next step. Call it once to begin. */
   onTimer(): void {
     const nowMs = this.#clock.monotonicMs();
     this.#followMoves(nowMs);
-    const room = this.#placesAt(nowMs) - this.#underWay.size;
+    const room = Math.max(this.#underWayMin, this.#movesMs.length) - this.#underWay.size;
     const isLate = nowMs >= Math.min(this.#endMs, this.#lastMoveMs + this.#patienceMs);
     const areFew = this.#served.length + this.#underWay.size <= gradualStop.lastClientsMax;
     if (areFew || this.#served.length <= room || isLate || !this.#host.seesMoves())
       return this.#host.onStep(true);
-    for (const client of this.#served.splice(this.#served.length - Math.max(0, room))) {
+    for (const client of this.#served.splice(this.#served.length - Math.max(0, room)).reverse()) {
       this.#host.stopReading(client);
       this.#underWay.set(client, { sinceMs: nowMs, isClosed: false });
     }
@@ -51,36 +58,14 @@ export class GradualStop<Client> implements TimerListener {
     this.#clock.startTimer(gradualStop.stepMs, this, 0);
   }
 
-  /**
-   * Returns how many clients may be under way. An overloaded member admits the newest ones first,
-   * so most moves stay quick while a few clients wait until they give up. These few must count.
-   */
-  #placesAt(nowMs: number): number {
-    const { afterWindows, places } = gradualStop.overdue;
-    const overdueMs = nowMs - afterWindows * this.#windowMs;
-    const overdue = [...this.#underWay.values()].filter(({ sinceMs }) => sinceMs <= overdueMs);
-    return Math.max(gradualStop.underWayMin, this.#movesMs.length - places * overdue.length);
-  }
-
   /** The time without a move after which the member stops. */
   get #patienceMs(): number {
-    return Math.min(gradualStop.moveMsMax, this.#shortestTimeoutMs / 2);
-  }
-
-  /** The time that a move should take. */
-  get #windowMs(): number {
-    const { share, msMin, msMax } = gradualStop.window;
-    return Math.min(Math.max(msMin, share * this.#shortestTimeoutMs), msMax);
-  }
-
-  /** Of the clients under way. */
-  get #shortestTimeoutMs(): number {
-    return Math.min(...Array.from(this.#underWay.keys(), (one) => this.#host.timeoutMsOf(one)));
+    const timeoutsMs = Array.from(this.#underWay.keys(), (one) => this.#host.timeoutMsOf(one));
+    return Math.min(gradualStop.moveMsMax, Math.min(...timeoutsMs) / 2);
   }
 
   #followMoves(nowMs: number): void {
-    const sinceMs = nowMs - this.#windowMs;
-    this.#movesMs = this.#movesMs.filter((ms) => ms > sinceMs);
+    this.#movesMs = this.#movesMs.filter((ms) => ms > nowMs - gradualStop.windowMs);
     for (const [client, { sinceMs }] of this.#underWay) {
       const hasMoved = this.#host.hasMoved(client);
       if (hasMoved) this.#movesMs.push(nowMs);

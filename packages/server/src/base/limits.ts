@@ -31,10 +31,10 @@ export interface ServerLimits {
   readonly tlsLate: {
     /** The wait after which a TLS handshake is late, ms. */
     readonly afterMs: number;
-    /** The same while none is late, and no client has left for that long, ms. */
-    readonly firstAfterMs: number;
     /** Number of starts for each start of the oldest one. */
     readonly startsPerLate: number;
+    /** The length up to which the oldest one gets the other starts instead. */
+    readonly shortQueueMax: number;
   };
   /** See `TlsArrivals`. */
   readonly tlsArrivals: {
@@ -250,12 +250,12 @@ export interface ServerLimits {
     /** Number of clients that may be under way in any case. */
     readonly underWayMin: number;
     /**
-     * As many may as have moved within this share of their session timeout, and its bounds. A
-     * client first pauses for up to a second, and gives an attempt a third of its timeout.
+     * The same as a share of all clients, which moves of two seconds need to finish in time. Its
+     * bound keeps the queues of the others short (`tlsLate`).
      */
-    readonly window: Readonly<Record<'share' | 'msMin' | 'msMax', number>>;
-    /** The time after which a client is overdue, and the further places that it then takes. */
-    readonly overdue: { readonly afterWindows: number; readonly places: number };
+    readonly underWayShare: { readonly share: number; readonly countMax: number };
+    /** As many may as have moved within this time. A client first pauses for up to a second. */
+    readonly windowMs: number;
     /** The wait for the pending writes of a client; for its move, and for any move; for all. */
     readonly answerMsMax: number;
     readonly moveMsMax: number;
@@ -391,7 +391,7 @@ export const serverLimits: ServerLimits = {
   tlsQueueLengthMax: 10_000,
   tlsHandshakeBatchMs: 2,
   tlsHandshakeShare: 0.5,
-  tlsLate: { afterMs: 500, firstAfterMs: 2000, startsPerLate: 4 },
+  tlsLate: { afterMs: 500, startsPerLate: 4, shortQueueMax: 128 },
   tlsArrivals: {
     perThreadMax: 8,
     checkMs: 5,
@@ -498,8 +498,8 @@ export const serverLimits: ServerLimits = {
   gradualStop: {
     lastClientsMax: 100,
     underWayMin: 32,
-    window: { share: 0.2, msMin: 1200, msMax: 2000 },
-    overdue: { afterWindows: 1.5, places: 4 },
+    underWayShare: { share: 1 / 60, countMax: 128 },
+    windowMs: 1200,
     answerMsMax: 500,
     moveMsMax: 5000,
     durationMsMax: 120_000,

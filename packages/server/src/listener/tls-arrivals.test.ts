@@ -64,44 +64,12 @@ test('a client that has left gets no handshake, and takes no turn', () => {
 
 test('clients that have waited long come last, the newest first', () => {
   const { add, makeRoom } = start();
+  const count = serverLimits.tlsLate.shortQueueMax;
+  for (let at = 0; at < count; at++) add(String.fromCodePoint(256 + at), { agoMs: 4000 });
   add('x', { agoMs: 3000 });
   add('y', { agoMs: 2000 });
   add('a');
   assert.deepEqual(makeRoom(3), ['a', 'y', 'x']);
-});
-
-test('a short backlog passes in its order, and its handshakes come before requests', () => {
-  const { queue, add, makeRoom } = start();
-  queue.onSuccess();
-  add('x', { agoMs: 1500 });
-  add('y', { agoMs: 1000 });
-  add('a');
-  assert.deepEqual(makeRoom(1), ['x']);
-  assert.equal(queue.takeRequestUnits(), requestUnitsPerStart);
-  assert.deepEqual(makeRoom(2), ['y', 'a']);
-});
-
-test('new clients come first for a while after a waiting one has given up', () => {
-  const { clock, add, makeRoom } = start();
-  const order = (): string[] => {
-    add('y', { agoMs: 1200 });
-    add('a');
-    return makeRoom(2);
-  };
-  add('x', { agoMs: 1400, hasEnded: true });
-  assert.deepEqual(order(), ['close x', 'a', 'y']);
-  clock.advance(serverLimits.tlsLate.firstAfterMs);
-  assert.deepEqual(order(), ['y', 'a']);
-});
-
-test('neither a probe that leaves at once nor a port that closes changes the order', () => {
-  const { queue, add, makeRoom } = start();
-  add('c', { agoMs: 1400, port: 'client' });
-  queue.clear('client');
-  add('p', { hasEnded: true });
-  add('y', { agoMs: 1200 });
-  add('a');
-  assert.deepEqual(makeRoom(2), ['close c', 'close p', 'y', 'a']);
 });
 
 test('the oldest client gets every fourth turn, unless the one before it has just left', () => {
@@ -109,7 +77,26 @@ test('the oldest client gets every fourth turn, unless the one before it has jus
   add('x', { agoMs: 5000, hasEnded: true });
   add('y', { agoMs: 2000 });
   for (const name of 'abcdefgh') add(name);
+  for (let count = 0; count < 2 * serverLimits.tlsLate.shortQueueMax; count++) add('z');
   assert.deepEqual(makeRoom(9), ['a', 'b', 'c', 'close x', 'd', 'e', 'f', 'g', 'y', 'h']);
+});
+
+test('in a short queue, new clients cannot keep the oldest ones waiting, and still get turns', () => {
+  const { add, makeRoom } = start();
+  for (const name of 'uvwxyz') add(name, { agoMs: 1000 });
+  for (const name of 'abc') add(name);
+  assert.deepEqual(makeRoom(9), ['a', 'u', 'v', 'b', 'w', 'x', 'y', 'c', 'z']);
+});
+
+test('handshakes come before requests while each waits for a fifth of a second', () => {
+  const { queue, add, makeRoom } = start();
+  queue.onSuccess();
+  for (const name of 'ab') add(name, { agoMs: serverLimits.tlsArrivals.behindMs });
+  makeRoom(1);
+  assert.equal(queue.takeRequestUnits(), requestUnitsPerStart);
+  makeRoom(1);
+  add('c');
+  assert.equal(queue.takeRequestUnits(), Infinity);
 });
 
 test('requests get a ration only while clients are late and handshakes succeed', () => {

@@ -11,8 +11,8 @@ import type { Arrival } from '../runtime/accept-sockets.ts';
  * handshake, so these alone could take all the time. Here, an attempt costs only its accept, and
  * one whose client has left is dropped.
  *
- * While they wait for long, their handshakes come before the requests of connected clients. That holds
- * only while enough of them succeed, so peers that TLS refuses cannot slow requests down.
+ * While clients wait for long, their handshakes come before the requests of connected ones. That
+ * holds only while enough of them succeed, so peers that TLS refuses cannot slow requests down.
  */
 export class TlsArrivals implements TimerListener {
   /** Called when `crowdMin` clients wait, and when none is left. */
@@ -27,6 +27,8 @@ export class TlsArrivals implements TimerListener {
   #failuresLeft = 0;
   #requestUnits = 0;
   #hasCrowd = false;
+  /** The wait of the last client that has passed, since the queue was last empty. */
+  #waitedMs = 0;
 
   /** @param hasRoom see `TlsLayer` */
   constructor(clock: Clock, hasRoom: () => boolean, open: (client: TlsArrival) => void) {
@@ -64,7 +66,8 @@ export class TlsArrivals implements TimerListener {
   takeRequestUnits(): number {
     const units = this.#requestUnits;
     this.#requestUnits = 0;
-    const isBehind = this.#queue.isBehindBy(tlsArrivals.behindMs);
+    const hasLate = this.size > this.#queue.freshCount;
+    const isBehind = hasLate || this.#waitedMs >= tlsArrivals.behindMs;
     return isBehind && this.#failuresLeft > 0 ? units : Number.POSITIVE_INFINITY;
   }
 
@@ -76,6 +79,7 @@ export class TlsArrivals implements TimerListener {
       const next = this.#queue.take(nowMs, closeIfEnded);
       if (next === undefined) break;
       this.#passedMs = nowMs;
+      this.#waitedMs = nowMs - next.acceptedMs;
       this.#failuresLeft = Math.max(0, this.#failuresLeft - 1);
       this.#requestUnits += tlsArrivals.requestUnitsPerStart;
       this.#open(next);
@@ -86,14 +90,18 @@ export class TlsArrivals implements TimerListener {
 
   /** Closes the connections of a port, or of both. */
   clear(portKind?: PortKind): void {
-    for (const client of this.#queue.takeAll().sort((a, b) => a.acceptedMs - b.acceptedMs)) {
-      if (portKind !== undefined && client.portKind !== portKind) this.#queue.add(client);
+    const kept: TlsArrival[] = [];
+    this.#queue.take(Number.POSITIVE_INFINITY, (client) => {
+      if (portKind !== undefined && client.portKind !== portKind) kept.push(client);
       else client.arrival.close();
-    }
+      return true;
+    });
+    for (const client of kept.sort((a, b) => a.acceptedMs - b.acceptedMs)) this.#queue.add(client);
     this.#onResize();
   }
 
   #onResize(): void {
+    if (this.size === 0) this.#waitedMs = 0;
     const hasCrowd = this.size >= (this.#hasCrowd ? 1 : tlsArrivals.crowdMin);
     if (hasCrowd !== this.#hasCrowd) this.onCrowd(hasCrowd);
     this.#hasCrowd = hasCrowd;

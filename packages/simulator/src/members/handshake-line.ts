@@ -2,7 +2,7 @@ import type { ProcessClock } from '@meerkat/world';
 
 /**
  * The connections of a member that wait for their handshakes, each of which takes processor time.
- * They have the order of an overloaded `FreshFirstQueue` of the server: those that have waited for
+ * They have the order of a long `FreshFirstQueue` of the server: those that have waited for
  * half a second come last, the newest first, but the oldest gets every fourth turn. As in
  * `TlsArrivals`, requests have only a ration while some have waited that long.
  */

@@ -88,13 +88,13 @@ test('handshakes get half of the time of a busy server, and all of an idle one',
   assert.equal(started.length, 30);
 });
 
-test('new handshakes overtake late ones, but cannot keep them out', async () => {
+test('neither new nor late handshakes can keep the others out', async () => {
   const { clock, queue, started, named } = setUp();
   for (const name of ['a1', 'b1', 'c1']) queue.add(named(name));
-  clock.advance(serverLimits.tlsLate.firstAfterMs);
+  clock.advance(serverLimits.tlsLate.afterMs);
   for (const name of ['d1', 'd2', 'd3', 'd4']) queue.add(named(name));
   while (started.length < 7) await nextTurn();
-  assert.deepEqual(started, ['d1', 'd2', 'd3', 'a1', 'd4', 'c1', 'b1']);
+  assert.deepEqual(started, ['d1', 'a1', 'b1', 'd2', 'c1', 'd3', 'd4']);
 });
 
 test('after a very long step, all handshakes take a break', async () => {

@@ -71,8 +71,8 @@ export class HandshakeQueue implements TimerListener {
 
   /** Removes a handshake that has ended, if it is in the queue. */
   remove(handshake: QueuedHandshake): void {
-    this.#new.remove(handshake);
     this.#all.delete(handshake);
+    this.#new.remove(handshake);
     this.#ready.remove(handshake);
     this.onResize();
   }
