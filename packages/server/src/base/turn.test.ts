@@ -46,7 +46,23 @@ test('each turn admits connections before its end, until none is left', async ()
   assert.deepEqual(calls, ['admit', 'end', 'waiting', 'admit']);
 });
 
-test('a member without a leader spends no further time on new connections', async () => {
+test('a member that has lost its leader spends no further time on new connections', async () => {
+  const calls: (string | number)[] = [];
+  let isServing = true;
+  const turn = new Turn(
+    () => calls.push('end'),
+    () => isServing,
+  );
+  turn.scheduleEnd();
+  await nextPoll();
+  isServing = false;
+  turn.scheduleEnd();
+  turn.onAccepted((durationMs) => calls.push(durationMs) < 0);
+  await nextPoll();
+  assert.deepEqual(calls, ['end', 0, 'end']);
+});
+
+test('a member that starts empties the queue of the kernel, but admits only one', async () => {
   const calls: (string | number)[] = [];
   const turn = new Turn(
     () => calls.push('end'),
@@ -54,6 +70,8 @@ test('a member without a leader spends no further time on new connections', asyn
   );
   turn.scheduleEnd();
   turn.onAccepted((durationMs) => calls.push(durationMs) < 0);
+  await nextPoll();
+  assert.deepEqual(calls, []);
   await nextPoll();
   assert.deepEqual(calls, [0, 'end']);
 });

@@ -7,7 +7,8 @@ import { serverLimits } from './limits.ts';
  * New connections come before both. libuv accepts only one for each poll of the sockets, so a turn
  * that has accepted one polls again. The other clients wait for their replies, which keeps these
  * polls short. Then it admits some of them (`ArrivalQueue`). A member without a leader takes
- * only one in each turn, because each step of its election waits for a turn.
+ * only one in each turn, because each step of its election waits for a turn. At its start it
+ * accepts all: they have gathered during the load, and a full queue in the kernel drops attempts.
  */
 export class Turn {
   readonly #onTurnEnd: () => void;
@@ -16,6 +17,7 @@ export class Turn {
   #hasInput = false;
   #runWaiting: (() => void) | null = null;
   #hasAccepted = false;
+  #hasServed = false;
   #admit: ((durationMs: number) => boolean) | null = null;
   /** Until when this turn polls again. */
   #acceptEndMs = Number.POSITIVE_INFINITY;
@@ -66,10 +68,11 @@ export class Turn {
   #hasTimeToAccept(): boolean {
     const nowMs = performance.now();
     this.#acceptEndMs = Math.min(this.#acceptEndMs, nowMs + serverLimits.arrivals.acceptMs);
-    return nowMs < this.#acceptEndMs && this.#isServing();
+    return nowMs < this.#acceptEndMs && (this.#isServing() || !this.#hasServed);
   }
 
   readonly #end = (): void => {
+    this.#hasServed ||= this.#isServing();
     const pollsAgain = this.#hasAccepted && this.#hasTimeToAccept();
     this.#hasAccepted = false;
     const admitMs = this.#isServing() ? serverLimits.arrivals.admitMs : 0;
