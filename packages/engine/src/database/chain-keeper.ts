@@ -3,7 +3,6 @@ import { type Disk, type DiskDone, DiskError, type SmallFile } from '../base/por
 import {
   type Chain,
   chainAt,
-  chainEnd,
   chainFile,
   chainText,
   type DataDirectories,
@@ -19,7 +18,7 @@ import {
 
 /**
  * Keeps the chain of a replica, in memory and in its file. The log writes the file while it is
- * open, and a recovery or a cut while it is closed, so that no two writes overlap.
+ * open, and a recovery, a cut or an adoption while it is closed, so that no two writes overlap.
  */
 export class ChainKeeper implements LogRecorder {
   readonly #disk: Disk;
@@ -118,11 +117,30 @@ export class ChainKeeper implements LogRecorder {
   }
 
   /**
-   * Empties the file before `files` adopts a leader's snapshot. The logs may be cut anywhere, and
-   * beside a later snapshot they would pass for an outdated copy.
+   * Prepares the file before `files` adopts a leader's snapshot. The old files are the history
+   * until that snapshot has its name, so the chain keeps all that stays of them. A separate
+   * `dataLogDir` gets a higher `moves` than `dataDir`, or it would then pass for an older copy.
+   *
+   * @param cutZxid the end of the old files after their cut; null if they stay whole
    */
-  beforeAdoption(files: SmallFileWriter): void {
-    if (this.#chain !== null && chainEnd(this.#chain) > 0) this.#replace(chainAt(0), files);
+  beforeAdoption(cutZxid: Zxid | null, files: SmallFileWriter): void {
+    if (this.#chain === null) return;
+    const { snapshots, logs } = this.#directories;
+    if (this.#isDirectoryDue) this.storeLater(files);
+    if (logs !== snapshots) this.#moves++;
+    const chain = this.#closed();
+    if (cutZxid !== null)
+      this.#replace(cutZxid < chain.startZxid ? chainAt(cutZxid) : withCut(chain, cutZxid), files);
+    else if (logs !== snapshots) this.#replace(chain, files);
+  }
+
+  /** Writes a closed chain through `files`. Log no transaction until that is idle. */
+  storeLater(files: SmallFileWriter): void {
+    if (this.#isAbandoned) return;
+    this.#isEndDue = false;
+    files.replace(this.#steps(), () => {
+      this.#isDirectoryDue = false;
+    });
   }
 
   /**
@@ -149,12 +167,15 @@ export class ChainKeeper implements LogRecorder {
   #write(done: DiskDone): void {
     if (this.#isAbandoned) return done(null);
     this.#isWriting = true;
-    const steps = this.#files(this.#isDirectoryDue).map((file) => [file]);
-    this.#disk.replaceSmallFilesLater(steps, (error) => {
+    this.#disk.replaceSmallFilesLater(this.#steps(), (error) => {
       this.#isWriting = false;
       if (error === null) this.#isDirectoryDue = false;
       done(error);
     });
+  }
+
+  #steps(): SmallFile[][] {
+    return this.#files(this.#isDirectoryDue).map((file) => [file]);
   }
 
   /** The chain comes first: with a lower `moves` than `dataDir` has, it would be refused. */

@@ -16,6 +16,7 @@ import {
   findInitializeMarkers,
   type HistoryRecord,
   historyIdFile,
+  isChainAhead,
   judgeStep,
   listLogs,
   listSnapshots,
@@ -158,7 +159,7 @@ export function doubtOf(
   if (record !== null && ofLogs === null && listLogs(disk, logs).length === 0) {
     return logsMissing(config, logs, newDirectoryText);
   }
-  const short = missingEnd(config, report) ?? outdatedLogs(config, report);
+  const short = missingEnd(config, report) ?? outdatedLogs(disk, config, report);
   if (short !== null) return short;
   const known = record ?? ofLogs ?? noRecord;
   const missing = known.durableZxids.find((zxid) => !database.hasRecovered(zxid));
@@ -224,14 +225,20 @@ function missingEnd(config: ReplicaConfig, report: RecoveryReport): StorageError
 
 /**
  * Returns the error for an older copy of a separate `dataLogDir`. A server names its snapshot only
- * when its logs have reached it. The start of an epoch is in no log.
+ * when its logs have reached it. The start of an epoch is in no log. Neither is a leader's
+ * snapshot, so the chain is ahead of `dataDir` until it starts there (`beforeAdoption`).
  */
-function outdatedLogs(config: ReplicaConfig, report: RecoveryReport): StorageError | null {
+function outdatedLogs(
+  disk: Disk,
+  config: ReplicaConfig,
+  report: RecoveryReport,
+): StorageError | null {
   const { chain, snapshot, replay, directories } = report;
   if (chain === null || snapshot === null || directories.logs === directories.snapshots)
     return null;
   const endZxid = Math.max(chainEnd(chain), replay?.logs.at(-1)?.lastZxid ?? 0);
   if (endZxid === 0 || endZxid >= snapshot.zxid || counterOf(snapshot.zxid) === 0) return null;
+  if (isChainAhead(disk, directories)) return null;
   const what = `The logs are an older copy: they end at ${formatZxid(endZxid)}, before the snapshot at ${formatZxid(snapshot.zxid)}`;
   return logsMissing(config, directories.logs, what);
 }

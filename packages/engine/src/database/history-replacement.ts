@@ -143,7 +143,7 @@ export class HistoryReplacement {
 
   /**
    * Replaces all files by the snapshot of `receive`, whose source may end when `files` is idle.
-   * Sets newer files aside, and opens the log.
+   * Sets newer files aside, and opens the log. After `done`, log nothing until `files` is idle.
    *
    * @param sharedZxid the last transaction of the files that the new history has too: 0 if they are
    *   another history; null if they are not known to differ
@@ -158,17 +158,17 @@ export class HistoryReplacement {
     const zxid = asZxid(this.#state.lastProcessedZxid);
     // The chain of incomplete files stays until they are replaced, so that a start misses the rest.
     const isOther = history.doubt !== null || sharedZxid === 0 || rescue.findLoss();
-    if (!isOther) {
-      history.beforeCut(zxid);
-      history.keeper.beforeAdoption(files);
-    }
-    history.changeLater((changer) =>
-      announceAdoption(disk, directories, zxid, isOther, sharedZxid, changer),
-    );
+    if (!isOther) history.beforeCut(zxid);
+    history.changeLater((changer) => {
+      const cutZxid = announceAdoption(disk, directories, zxid, isOther, sharedZxid, changer);
+      // `files` gets the changes of this action afterwards.
+      if (!isOther) history.keeper.beforeAdoption(cutZxid, files);
+    });
     const finish: DiskDone = (error) => {
       if (error !== null) return done(error);
       recovery.onReplaced();
       history.keeper.begin(chainAt(zxid));
+      history.keeper.storeLater(files);
       needed.onCut();
       this.#storage.open();
       done(null);

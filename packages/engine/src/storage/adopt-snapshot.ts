@@ -7,7 +7,7 @@
  * therefore cut before the snapshot gets its name, if the remaining files lose nothing before it.
  */
 
-import { formatZxid, utf8, type Zxid } from '@meerkat/protocol';
+import { asZxid, formatZxid, utf8, type Zxid } from '@meerkat/protocol';
 import type { Disk, DiskChanger } from '../base/ports.ts';
 import { removeChain } from './chain/chain-file.ts';
 import type { DataDirectories } from './files/data-directories.ts';
@@ -30,6 +30,7 @@ import { canCutAfter } from './truncate-log.ts';
  * @param isDistrusted whether nothing of the old history is trusted, so that all of it is replaced
  * @param sharedZxid the last transaction that the leader has too, if it knows that later ones
  * differ
+ * @returns the zxid at which the old history ends after a cut; null if it stays whole
  * @throws DiskError
  */
 export function announceAdoption(
@@ -39,11 +40,11 @@ export function announceAdoption(
   isDistrusted: boolean,
   sharedZxid: Zxid | null = null,
   changer: DiskChanger = disk,
-): void {
+): Zxid | null {
   const aside = new SetAside(disk, 'cut', directories, changer);
   if (!isDistrusted && !isAhead(disk, directories, zxid)) {
     if (sharedZxid !== null) copyBeyond(disk, directories, sharedZxid, aside);
-    return;
+    return null;
   }
   // A snapshot of the same zxid would be overwritten, or be taken for the new one after a crash.
   for (const file of listSnapshots(disk, directories.snapshots)) {
@@ -54,7 +55,7 @@ export function announceAdoption(
   changer.replaceSmallFile(`${directories.snapshots}/${marker}`, utf8(formatZxid(zxid)));
   // After a cut, the rest of a damaged history could look complete, and would vote without the
   // transactions that it had acknowledged.
-  if (!isDistrusted) cutBeyond(disk, directories, zxid, aside);
+  return isDistrusted ? null : cutBeyond(disk, directories, zxid, aside);
 }
 
 /** The logs stay, but a purge will remove them. */
@@ -67,17 +68,25 @@ function copyBeyond(disk: Disk, directories: DataDirectories, zxid: Zxid, aside:
 /**
  * Cuts a history after `zxid`, so that a crash at any time leaves a prefix of it. Does nothing if
  * that prefix would lack transactions up to `zxid`.
+ *
+ * @returns the end of the prefix, which is before `zxid` if the files lack that; null without a cut
  */
-function cutBeyond(disk: Disk, directories: DataDirectories, zxid: Zxid, aside: SetAside): void {
+function cutBeyond(
+  disk: Disk,
+  directories: DataDirectories,
+  zxid: Zxid,
+  aside: SetAside,
+): Zxid | null {
   const { logs, snapshots } = directories;
   const files = listSnapshots(disk, snapshots);
-  if (!files.some((file) => file.zxid <= zxid && looksWhole(disk, file))) return;
+  const base = files.findLast((file) => file.zxid <= zxid && looksWhole(disk, file));
+  if (base === undefined) return null;
   const later = files.filter((file) => file.zxid > zxid);
   // A snapshot from an earlier leader has no logs before it, so it can be the only copy of
   // committed transactions, although its name is beyond `zxid`.
-  if (later.length > 0 && !canCutAfter(disk, snapshots, logs, zxid)) return;
+  if (later.length > 0 && !canCutAfter(disk, snapshots, logs, zxid)) return null;
   for (const file of later.reverse()) aside.move(file.path);
-  aside.cutLogs(logs, zxid);
+  return asZxid(Math.max(base.zxid, aside.cutLogs(logs, zxid)));
 }
 
 function isAhead(disk: Disk, { logs, snapshots }: DataDirectories, zxid: Zxid): boolean {

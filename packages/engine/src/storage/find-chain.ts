@@ -35,6 +35,12 @@ export function findChain(disk: Disk, directories: DataDirectories): FoundChain 
   return { chain, formerDirectory: own === null && (isOutdated || !hasNewest) ? directory : null };
 }
 
+/** Whether the chain of a separate `dataLogDir` is newer than the file in `dataDir`. */
+export function isChainAhead(disk: Disk, { snapshots, logs }: DataDirectories): boolean {
+  const [ofData, ofLogs] = [readChainFile(disk, snapshots), readChainFile(disk, logs)];
+  return ofData !== null && ofLogs !== null && ofLogs.moves > ofData.moves;
+}
+
 /** The server no longer depends on that directory, so it may be unreadable. */
 function chainLeftIn(disk: Disk, dataLogDir: string): ChainContent | null {
   try {

@@ -50,20 +50,22 @@ export class SetAside {
   /**
    * Copies the transactions of a log after `zxid` to a log of their own.
    *
-   * @returns the offset of the first one; null when there is none
+   * @returns the offset of the first one, or null; the last zxid before it, or -1
    */
-  copyAfter(path: string, zxid: Zxid): number | null {
+  copyAfter(path: string, zxid: Zxid): { offset: number | null; keptZxid: number } {
     const disk = this.#disk;
     const reader = new LogFileReader(disk, path);
     let first: { readonly zxid: Zxid; readonly offset: number } | null = null;
+    let keptZxid = -1;
     try {
       while (reader.next()) {
         if (reader.zxid > zxid) first ??= { zxid: reader.zxid, offset: reader.offset };
+        else if (first === null) keptZxid = Math.max(keptZxid, reader.zxid);
       }
     } finally {
       reader.close();
     }
-    if (first === null) return null;
+    if (first === null) return { offset: null, keptZxid };
     const { offset } = first;
     const bytes = disk.readRange(
       path,
@@ -72,20 +74,25 @@ export class SetAside {
     );
     bytes.set(disk.readRange(path, 0, fileHeaderBytes));
     this.#changer.replaceSmallFile(this.#placeFor(path, logFileName(first.zxid)), bytes);
-    return offset;
+    return { offset, keptZxid };
   }
 
-  /** Cuts the logs of a directory after `zxid`, newest first, so that a crash leaves no gap. */
-  cutLogs(directory: string, zxid: Zxid): void {
+  /**
+   * Cuts the logs of a directory after `zxid`, newest first, so that a crash leaves no gap.
+   *
+   * @returns the last transaction of the newest log that stays; -1 if there is none
+   */
+  cutLogs(directory: string, zxid: Zxid): number {
     for (const { path, zxid: firstZxid } of listLogs(this.#disk, directory).reverse()) {
       if (firstZxid > zxid) {
         this.move(path);
         continue;
       }
-      const offset = this.copyAfter(path, zxid);
+      const { offset, keptZxid } = this.copyAfter(path, zxid);
       if (offset !== null) this.#changer.truncate(path, offset);
-      return;
+      return keptZxid;
     }
+    return -1;
   }
 
   #placeFor(path: string, name: string): string {

@@ -72,7 +72,7 @@ test('a program that does not know the marker recovers no mixture either', () =>
 
 test('a marker without its snapshot keeps the old history up to the zxid from the leader', () => {
   const { disk } = oldHistory([3]);
-  announceAdoption(disk, directories, asZxid(12), false);
+  assert.equal(announceAdoption(disk, directories, asZxid(12), false), 12);
   finishAdoption(disk, '/data', '/logs');
   assert.equal(recover(disk, withLogDirectory, new ModelState()).lastZxid, 12);
   disk.place('/data/version-2/adopting', new TextEncoder().encode('0x3 and more'));
@@ -83,7 +83,7 @@ test('a marker without its snapshot keeps the old history up to the zxid from th
 test('a later snapshot stays until it is replaced if the logs do not lead to the new one', () => {
   // Snapshot 40 came from an earlier leader, and is the only copy of the transactions after 20.
   const { clock, disk } = oldHistory([3, 40]);
-  announceAdoption(disk, directories, asZxid(30), false);
+  assert.equal(announceAdoption(disk, directories, asZxid(30), false), null);
   const after = disk.crash(new SeededRandom(1));
   finishAdoption(after, '/data', '/logs');
   assert.equal(recover(after, withLogDirectory, new ModelState()).lastZxid, 40);

@@ -13,7 +13,8 @@
  * A new log only adds lines, which takes one sync. The lines before the first invalid one count.
  *
  * The log must not wait for the disk of the snapshots. So if the directories differ, the file in
- * `dataDir` changes only when the logs move. It has `moves`, and then `directory "<dataLogDir>"`.
+ * `dataDir` changes only when the logs move, or continue a leader's snapshot. It has `moves`, and
+ * then `directory "<dataLogDir>"`.
  */
 import { formatLine, formatZxid, utf8 } from '@meerkat/protocol';
 import { crc32 } from '../../base/checksums.ts';
@@ -26,7 +27,10 @@ export const chainFile = 'chain';
 
 /** The content of the file. It has a chain or a directory. */
 export interface ChainContent {
-  /** How often `dataLogDir` has changed. A directory that was left has a lower number. */
+  /**
+   * Grows when `dataLogDir` changes, and when a separate one is prepared for a leader's snapshot. A
+   * directory that was left has a lower number than `dataDir`, and a prepared one a higher number.
+   */
   readonly moves: number;
   readonly chain: Chain | null;
   /** The `dataLogDir` that has the chain. */
