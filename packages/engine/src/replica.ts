@@ -88,8 +88,8 @@ export class Replica implements TimerListener {
       authenticator: host.authenticator ?? null,
       endTurn: () => this.onTurnEnd(),
       admitSession: (isRenewal) => host.admitSession(isRenewal),
-      notice: (kind, connection, detail) =>
-        events.onClientRefused(kind, connection.id, connection.address, detail),
+      notice: (kind, connection, detail, limit) =>
+        events.onClientRefused(kind, connection.id, connection.address, detail, limit),
       onOverQuota: ({ id, address }) => events.onClientOverQuota?.(id, address),
     });
     this.applier = new TransactionApplier(this.state, this.intake.watchEvents);

@@ -47,6 +47,7 @@ import {
 import { InquiryDesk } from './members/inquiry-desk.ts';
 import { LossAcceptor } from './members/loss-acceptor.ts';
 import { keepAddresses } from './members/member-addresses.ts';
+import { RecentRefusals } from './members/recent-refusals.ts';
 import { stepDown } from './members/step-down.ts';
 import { MemberQuotas } from './memory/member-quotas.ts';
 import { MemoryWatch, withinMemory } from './memory/memory-watch.ts';
@@ -91,6 +92,7 @@ export class Server implements RunningServer {
     (isBlocked) => this.#admin?.health.onDiskCall(isBlocked),
   );
   readonly #events = new LastEvents(this.#clock);
+  readonly #refusals = new RecentRefusals(this.#clock);
   readonly #random = new NodeRandom();
   readonly #turn = new Turn(
     () => {
@@ -152,11 +154,13 @@ export class Server implements RunningServer {
       : null;
     this.#throttle = new ConnectionThrottle(connectionThrottle, this.#clock, this.#random);
     this.#network = this.#createNetwork();
-    this.#tls = this.#createClientTls();
+    const portLog = this.#refusals.observeLog(log);
+    this.#tls = this.#createClientTls(portLog);
     const [network, clock] = [this.#network, this.#clock];
     const others = Math.max(0, (config.replica.ensemble?.members.members.size ?? 0) - 1);
     const { clients, perHttpPort } = descriptorBudget(httpPorts(config).length, others);
-    const listener = new ClientListener(config.listener, network, clock, log, this.#tls, clients);
+    const tls = this.#tls;
+    const listener = new ClientListener(config.listener, network, clock, portLog, tls, clients);
     this.#listener = listener;
     this.#placement = createPlacement(config.listener.ioThreads, { network, listener, clock, log });
     const endTurn = (): void => this.#turn.scheduleEnd();
@@ -410,13 +414,13 @@ export class Server implements RunningServer {
     return threads?.isCongested === true || this.#placement.isCongested;
   }
 
-  #createClientTls(): ClientTls | null {
+  #createClientTls(log: Log): ClientTls | null {
     const { clientTls } = this.#security;
     if (clientTls === null) return null;
     return new ClientTls(clientTls, {
       config: this.#config.listener,
       clock: this.#clock,
-      log: this.#log,
+      log,
       busyTurns: () => this.#turn.count,
       isServing: () => this.#view.serving,
     });
@@ -441,7 +445,7 @@ export class Server implements RunningServer {
         peers: this.#peers,
       },
       config,
-      this.#events.observe(this.#createEvents()),
+      this.#events.observe(this.#refusals.observe(this.#createEvents())),
       {
         authenticator: this.#security.clientSasl?.authenticator ?? null,
         ...this.#security.schemes,
@@ -478,6 +482,7 @@ export class Server implements RunningServer {
       notes: () => [
         ...this.#view.syncProgress(),
         ...this.#backup.notes(),
+        ...this.#refusals.notes(),
         ...certificateNotes(
           { ...this.#security, httpTls: this.#admin?.tlsEndpoints ?? [] },
           this.#config.memberSecurity.sslQuorum,

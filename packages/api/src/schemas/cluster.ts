@@ -95,6 +95,31 @@ export const ClusterCertificate = Type.Object({
 });
 export type ClusterCertificate = Static<typeof ClusterCertificate>;
 
+/** The recent refusals of one address for one reason, over all members. */
+export const ClientRefusal = Type.Object({
+  reason: Type.String({
+    description:
+      'The key of the limit, such as maxClientCnxns or jute.maxbuffer; or descriptors, or certificate',
+  }),
+  level: Level,
+  address: nullable(
+    Type.String(),
+    'Null for a limit of the whole member, and if the visitor may not list sessions',
+  ),
+  members: Type.Array(Type.String(), { description: 'The names of the members that refused it' }),
+  count: Type.Integer(),
+  firstAgeMs: Type.Number({ description: 'The time since the first of the counted refusals' }),
+  lastAgeMs: Type.Number({ description: 'The time since the last one' }),
+  max: Type.Optional(
+    Type.Number({ description: 'The limit; for descriptors, the connections that were open' }),
+  ),
+  requestBytes: Type.Optional(Type.Number({ description: 'The size of the last refused request' })),
+  code: Type.Optional(
+    Type.String({ description: 'The defect of the certificate, such as CERT_HAS_EXPIRED' }),
+  ),
+});
+export type ClientRefusal = Static<typeof ClientRefusal>;
+
 /** The backup of the ensemble, according to the archivers of its Meerkat members. */
 export const ClusterBackup = Type.Object(
   {
@@ -220,6 +245,11 @@ export const Cluster = Type.Object({
     Type.Array(ClusterCertificate, {
       description:
         'Those of members and their authorities, and of up to ten users that need attention. The first to expire comes first. They count in health.level',
+    }),
+  ),
+  refusals: Type.Optional(
+    Type.Array(ClientRefusal, {
+      description: 'Those whose last is at most five minutes old; up to three for each reason',
     }),
   ),
   heavyClients: Type.Optional(

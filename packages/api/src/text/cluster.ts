@@ -27,11 +27,12 @@ import {
   tlsFilesText,
 } from './members.ts';
 import { bytesText, countText, latencyText } from './quantities.ts';
+import { refusalAlarm, refusalFinding } from './refusals.ts';
 import { counted, elapsedText, paragraph } from './wording.ts';
 
 type Ensemble = Pick<Cluster, 'health' | 'members' | 'certificates' | 'nowMs'>;
 type Assessed = Ensemble &
-  Partial<Pick<Cluster, 'level' | 'backup' | 'limits' | 'quotas' | 'memory'>>;
+  Partial<Pick<Cluster, 'level' | 'backup' | 'limits' | 'quotas' | 'memory' | 'refusals'>>;
 
 /** The health of an ensemble: one sentence, and further ones with the reasons. */
 export function healthText(
@@ -90,7 +91,8 @@ const accessTexts = {
 
 /** The level of the whole answer: the worst of its own and those of its parts. */
 export function clusterLevel(cluster: Assessed): Level {
-  return worstLevel([cluster, cluster.health, cluster.backup, ...limitFindings(cluster, 'en')]);
+  const { health, backup, refusals = [] } = cluster;
+  return worstLevel([cluster, health, backup, ...refusals, ...limitFindings(cluster, 'en')]);
 }
 
 /** The health with the level of the whole answer. The headline names all causes of that level. */
@@ -106,7 +108,10 @@ export function summaryText(
     backup && backup.level !== 'ok' ? backupAlarm(backup, language) : null,
     nearLimitsText(cluster, language),
   ];
-  const refusals = (cluster.quotas ?? []).map((quota) => refusalText(quota, language));
+  const refusals = [
+    ...(cluster.quotas ?? []).map((quota) => refusalText(quota, language)),
+    refusalAlarm(cluster.refusals ?? [], language),
+  ];
   return { level, headline: paragraph([...refusals, headline, ...alarms], language), detail };
 }
 
@@ -155,10 +160,11 @@ const limitNames = {
   heap: { en: 'the heap', zh: '堆' },
 } as const;
 
-/** The findings about certificates, and about the limits that are near. */
+/** The findings about refused clients, certificates, and the limits that are near. */
 export function healthFindings(cluster: Assessed, language: Language): HealthFinding[] {
   const near = limitFindings(cluster, language).filter(({ level }) => level !== 'ok');
-  return [...certificateFindings(cluster, language), ...near];
+  const refused = (cluster.refusals ?? []).map((each) => refusalFinding(each, language));
+  return [...refused, ...certificateFindings(cluster, language), ...near];
 }
 
 function limitFindings(cluster: Assessed, language: Language): HealthFinding[] {

@@ -7,6 +7,8 @@ export interface HealthFinding {
   readonly level: Level;
   readonly text: string;
   readonly remedy?: string;
+  /** Whether it tells of a problem, although its level is ok. */
+  readonly isNote?: boolean;
 }
 
 /** Returns a finding with its remedy. */

@@ -5,6 +5,7 @@ import {
   droppedAuditText,
   eventText,
   findingText,
+  type HealthFinding,
   healthFindings,
   isServing,
   localWording,
@@ -49,11 +50,7 @@ export function overviewLines(cluster: Cluster, display: Display): string[] {
   const { level, headline, detail } = summaryText(cluster, 'en');
   const title = cluster.name === null ? headline : `[${cluster.name}] ${headline}`;
   const findings = healthFindings(cluster, 'en').flatMap((each) =>
-    proseLines(
-      completeCommands(findingText(each, 'en')),
-      display,
-      each.level === 'ok' ? undefined : tones[each.level],
-    ),
+    proseLines(completeCommands(findingText(each, 'en')), display, findingTone(each)),
   );
   const { backup, heavyClients = [] } = cluster;
   const backupTone = backup && backup.level !== 'ok' ? tones[backup.level] : undefined;
@@ -92,6 +89,11 @@ function memberColumn(title: string, index: number): Column<ClusterMember> {
       return tone === null ? text : [text, tone];
     },
   };
+}
+
+function findingTone({ level, isNote }: HealthFinding): Tone | undefined {
+  if (level !== 'ok') return tones[level];
+  return isNote === true ? tones.warning : undefined;
 }
 
 function toneOf({ state, slow }: ClusterMember): Tone | null {

@@ -69,7 +69,7 @@ export function OverviewScreen({ cluster }: { cluster: Cluster }) {
       )}
       <Backup cluster={cluster} />
       {healthFindings(cluster, language.value).map((finding) => (
-        <Notice key={finding.text} tone={finding.level}>
+        <Notice key={finding.text} tone={finding.isNote ? 'info' : finding.level}>
           <Prose text={findingText(finding, language.value)} />
         </Notice>
       ))}

@@ -1,6 +1,7 @@
 import type { SignInEvents } from '../access/sign-in-events.ts';
 import type { LeaderWait } from '../base/leader-wait.ts';
 import type { ConnectionId, DiskDone, DiskError } from '../base/ports.ts';
+import type { ReachedLimit } from '../base/reached-limit.ts';
 import type { ListenFailure, MemberFailure, RoleEndReason } from '../base/role-end-reason.ts';
 import type { PasswordState } from '../sessions/session-passwords.ts';
 import type { RecoveryReport, WrittenSnapshot } from '../storage/index.ts';
@@ -22,7 +23,13 @@ export interface ReplicaEvents {
   /** The disk has failed or is full. The replica continues to serve. */
   onSnapshotFailed(error: DiskError): void;
   /** A client was refused or cut. `kind` is the same for similar causes. */
-  onClientRefused(kind: string, connection: ConnectionId, address: string, detail: string): void;
+  onClientRefused(
+    kind: string,
+    connection: ConnectionId,
+    address: string,
+    detail: string,
+    limit?: ReachedLimit,
+  ): void;
   /** A client has used up its quota and waits. Can happen every millisecond. */
   onClientOverQuota?(connection: ConnectionId, address: string): void;
   /** A session has expired. */

@@ -5,6 +5,7 @@ import { RequiredIdentity } from '../authentication/required-identity.ts';
 import { SaslRequests } from '../authentication/sasl-requests.ts';
 import { fairServiceLimits } from '../base/limits.ts';
 import type { Clock, ConnectionId, Network } from '../base/ports.ts';
+import type { ReachedLimit } from '../base/reached-limit.ts';
 import { ServerCounters } from '../base/server-counters.ts';
 import { TurnClock } from '../base/turn-clock.ts';
 import {
@@ -43,7 +44,7 @@ export interface IntakeHost {
   /** Whether another session may be created or renewed now (`BlueThrottle.java`). */
   admitSession(isRenewal: boolean): boolean;
   /** Reports a client's behaviour that deserves a log line, once per kind. */
-  notice(kind: string, connection: ClientConnection, detail: string): void;
+  notice(kind: string, connection: ClientConnection, detail: string, limit?: ReachedLimit): void;
   /** Reports that a connection keeps having to wait in favour of others. */
   onOverQuota(connection: ClientConnection): void;
 }
@@ -419,10 +420,10 @@ export class ClientIntake implements ReplySink, DispatchHost, OpeningHost, Reply
   }
 
   /** Closes a connection without an answer, counts it, and reports the reason once. */
-  refuse(connection: ClientConnection, kind: string, detail: string): void {
+  refuse(connection: ClientConnection, kind: string, detail: string, limit?: ReachedLimit): void {
     this.counters.connectionsRefused++;
     this.#state.signIns.onRefused(connection, `${kind}: ${detail}`);
-    this.#host.notice(kind, connection, detail);
+    this.#host.notice(kind, connection, detail, limit);
     this.close(connection, detail);
   }
 
@@ -465,7 +466,9 @@ export class ClientIntake implements ReplySink, DispatchHost, OpeningHost, Reply
     for (const [id, scheme] of this.#state.identityConnections.excess) {
       const connection = this.connections.get(id);
       const detail = `its ${scheme} identity has more connections than maxClientCnxnsPerId`;
-      if (connection !== undefined) this.refuse(connection, 'identity-connections', detail);
+      const max = this.#state.limits.identityConnectionsMax;
+      const limit = { key: 'maxClientCnxnsPerId', max } as const;
+      if (connection !== undefined) this.refuse(connection, 'identity-connections', detail, limit);
     }
   }
 }

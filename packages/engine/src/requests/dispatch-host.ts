@@ -1,5 +1,6 @@
 import type { RequiredIdentity } from '../authentication/required-identity.ts';
 import type { SaslRequests } from '../authentication/sasl-requests.ts';
+import type { ReachedLimit } from '../base/reached-limit.ts';
 import type { ServerCounters } from '../base/server-counters.ts';
 import type { TurnClock } from '../base/turn-clock.ts';
 import type { ClientConnection } from '../connections/client-connection.ts';
@@ -40,7 +41,7 @@ export interface DispatchHost {
   /** Closes a connection after sending its pending replies. */
   close(connection: ClientConnection): void;
   /** Closes a connection without an answer, counts it, and reports the reason once. */
-  refuse(connection: ClientConnection, kind: string, detail: string): void;
+  refuse(connection: ClientConnection, kind: string, detail: string, limit?: ReachedLimit): void;
 }
 
 /** Receives the cost of each request, and that of each large answer. */

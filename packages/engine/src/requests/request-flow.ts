@@ -191,8 +191,12 @@ export class RequestFlow implements FrameReceiver {
     const connection = this.#connection();
     const { session } = connection;
     const id = session === null ? null : formatLong(session.idHi, session.idLo);
-    const detail = badLengthText(length, this.#state.limits.frameBytesMax, id);
-    this.#host.refuse(connection, 'frame-length', detail);
+    const max = this.#state.limits.frameBytesMax;
+    const detail = badLengthText(length, max, id);
+    // Without a session, the bytes are those of another protocol.
+    const isRequest = session !== null && length > max;
+    const limit = { key: 'jute.maxbuffer', max, requestBytes: length } as const;
+    this.#host.refuse(connection, 'frame-length', detail, isRequest ? limit : undefined);
   }
 
   #limitUnfinished(connection: ClientConnection): void {

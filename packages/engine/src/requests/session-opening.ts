@@ -14,6 +14,7 @@
  *
  * If the leader is lost between the two, the connection closes, and none of its requests has run.
  */
+
 import {
   assert,
   type ConnectRequest,
@@ -23,6 +24,7 @@ import {
   OpCode,
 } from '@meerkat/protocol';
 import { sessionBytesOf } from '../base/memory-shares.ts';
+import type { ReachedLimit } from '../base/reached-limit.ts';
 import type { ServerCounters } from '../base/server-counters.ts';
 import type { TurnClock } from '../base/turn-clock.ts';
 import { type ClientConnection, ConnectionPhase } from '../connections/client-connection.ts';
@@ -48,7 +50,7 @@ export interface OpeningHost {
   admitSession(isRenewal: boolean): boolean;
   /** Closes the local connection of a session, if there is one. */
   onSessionEnding(sessionHi: number, sessionLo: number): void;
-  refuse(connection: ClientConnection, kind: string, detail: string): void;
+  refuse(connection: ClientConnection, kind: string, detail: string, limit?: ReachedLimit): void;
   close(connection: ClientConnection, reason?: string): void;
 }
 
@@ -164,7 +166,8 @@ export class SessionOpening {
     const count = sessions.countCreatedBy(address);
     if (limits.addressSessionsMax > 0 && count >= limits.addressSessionsMax) {
       const detail = `its address has ${count} sessions, the limit of maxSessionsPerAddress`;
-      return this.#host.refuse(connection, 'address-sessions', detail);
+      const limit = { key: 'maxSessionsPerAddress', max: limits.addressSessionsMax } as const;
+      return this.#host.refuse(connection, 'address-sessions', detail, limit);
     }
     const usedBytes = sessionBytesOf(sessions.count, this.#host.connections.count);
     const freeBytes = memory.freeOf(memory.sessionBytesMax, usedBytes);

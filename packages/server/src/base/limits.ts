@@ -145,6 +145,15 @@ export interface ServerLimits {
   readonly peerTlsHandshakesPerAddressMax: number;
   /** Interval at which the expiry of certificates and revocation lists is checked, ms. */
   readonly certificateCheckMs: number;
+  /** See `RecentRefusals`. */
+  readonly refusals: {
+    /** Time after the last refusal of a client at which it is no longer reported, ms. */
+    readonly keptMs: number;
+    /** Number of addresses that are kept for each reason. */
+    readonly addressesMax: number;
+    /** Number of those that the health names. */
+    readonly namedMax: number;
+  };
   /** See `security/tls/expiry-rules.ts`. Times are in ms. */
   readonly expiry: {
     /** The last part of its lifetime in which a certificate is due, and the bounds of that time. */
@@ -443,6 +452,7 @@ export const serverLimits: ServerLimits = {
   ioExitTimeoutMs: 1000,
   peerTlsHandshakesPerAddressMax: 8,
   certificateCheckMs: 10_000,
+  refusals: { keptMs: 300_000, addressesMax: 16, namedMax: 3 },
   expiry: {
     dueShare: 0.1,
     dueMsMax: 30 * 86_400_000,

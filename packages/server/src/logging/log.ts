@@ -3,6 +3,9 @@ import type { Auditor } from './auditor.ts';
 /** Additional fields of a log line. */
 export type LogFields = Readonly<Record<string, unknown>>;
 
+/** The fields of a refusal. `subject` is that of a certificate, if there is one. */
+export type RefusalFields = LogFields & { readonly address: string };
+
 /** The log of the server. */
 export interface Log {
   debug(message: string, fields?: LogFields): void;
@@ -19,10 +22,21 @@ export interface Log {
   flush(): void;
   /** The audit log, if it is enabled. */
   readonly audit?: Auditor;
+  /** Receives each call of `logRefusal`, including those that get no line. */
+  readonly onRefusal?: (kind: string, fields: RefusalFields) => void;
 }
 
 /** Returns a log that writes to `log` and has an audit log. */
 export function withAudit(log: Log, audit: Auditor): Log {
+  return { ...copyOf(log), audit };
+}
+
+/** Returns a log that writes to `log`, and passes the refusals of connections to a listener. */
+export function withRefusalListener(log: Log, onRefusal: NonNullable<Log['onRefusal']>): Log {
+  return { ...copyOf(log), onRefusal };
+}
+
+function copyOf(log: Log): Log {
   return {
     debug: log.debug.bind(log),
     info: log.info.bind(log),
@@ -31,7 +45,7 @@ export function withAudit(log: Log, audit: Auditor): Log {
     fatal: log.fatal.bind(log),
     warnRateLimited: log.warnRateLimited.bind(log),
     flush: log.flush.bind(log),
-    audit,
+    ...(log.audit && { audit: log.audit }),
   };
 }
 

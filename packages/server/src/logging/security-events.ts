@@ -1,10 +1,11 @@
 import { proxyHeaderReason } from '../base/proxy-header.ts';
-import type { Log, LogFields } from './log.ts';
+import type { Log, RefusalFields } from './log.ts';
 
 /** Logs a refused connection like `warnRateLimited`, and records it in the audit log. */
 export function logRefusal(log: Log, kind: string, message: string, fields: RefusalFields): void {
   log.warnRateLimited(kind, message, fields);
   recordRefusal(log, message, fields);
+  log.onRefusal?.(kind, fields);
 }
 
 /** Logs a connection that has begun with the PROXY protocol. @param port such as `quorum` */
@@ -22,9 +23,6 @@ export function recordRefusal(log: Log, reason: string, { address, subject }: Re
     details: typeof subject === 'string' ? { reason, subject } : { reason },
   });
 }
-
-/** The fields of the log line. `subject` is that of a certificate, if there is one. */
-export type RefusalFields = LogFields & { readonly address: string };
 
 /** Records in the audit log that certificates, revocation lists or users were read again. */
 export function recordReload(

@@ -1,4 +1,5 @@
 import {
+  type ClientRefusal,
   Cluster,
   type ClusterCertificate,
   ClusterMember,
@@ -46,6 +47,7 @@ import { clusterCertificates } from './cluster-certificates.ts';
 import { clusterHealth } from './cluster-health.ts';
 import { clusterLimits, type WideParent } from './cluster-limits.ts';
 import { clusterMemory, clusterQuotas } from './cluster-memory.ts';
+import { clusterRefusals } from './cluster-refusals.ts';
 import { describeMembers } from './describe-members.ts';
 import { storageDirectory } from './member-storage.ts';
 import { writePermit } from './restart-permits.ts';
@@ -94,12 +96,13 @@ export class ClusterRoutes {
         isSet(query.fresh) ? this.#surveyor.fresh() : this.#surveyor.recent(),
         this.#largestParent(visitor),
       ]);
-      const [certificates, heavy, quotas] = await Promise.all([
+      const [certificates, heavy, quotas, refusals] = await Promise.all([
         this.#certificates(survey, visitor),
         this.#heavyClients(survey, visitor),
         this.#quotas(survey, visitor),
+        this.#refusals(survey, visitor),
       ]);
-      return { ...this.#describe(survey, parent, certificates, quotas), ...heavy };
+      return { ...this.#describe(survey, parent, certificates, quotas, refusals), ...heavy };
     });
     api.get('/cluster/settings', { schema: schemas.settings }, () => this.#settings.current());
     api.get('/cluster/storage', { schema: schemas.storage }, () => ({
@@ -161,9 +164,20 @@ export class ClusterRoutes {
   async #certificates(survey: Survey, visitor: Visitor): Promise<ClusterCertificate[]> {
     const all = clusterCertificates(survey);
     if (all.every(({ kind }) => kind !== 'client')) return all;
-    const admission = this.#admin.main.ask('admitToSessions', visitor).then(() => true);
-    if (await inTime(admission)) return all;
+    if (await this.#maySeeClients(visitor)) return all;
     return all.map((each) => (each.kind === 'client' ? { ...each, subject: null } : each));
+  }
+
+  /** Only a visitor that may list the sessions learns the addresses of clients. */
+  async #refusals({ members }: Survey, visitor: Visitor): Promise<ClientRefusal[]> {
+    const all = clusterRefusals(members);
+    if (all.length === 0 || (await this.#maySeeClients(visitor))) return all;
+    return all.map((each) => ({ ...each, address: null }));
+  }
+
+  async #maySeeClients(visitor: Visitor): Promise<boolean> {
+    const admission = this.#admin.main.ask('admitToSessions', visitor).then(() => true);
+    return (await inTime(admission)) === true;
   }
 
   async #largestParent(visitor: Visitor): Promise<WideParent | null> {
@@ -194,6 +208,7 @@ export class ClusterRoutes {
     largestParent: WideParent | null,
     certificates: ClusterCertificate[],
     quotas: ClusterQuota[],
+    refusals: ClientRefusal[],
   ): Cluster {
     const { settings } = this.#admin;
     const { facts } = survey;
@@ -223,6 +238,7 @@ export class ClusterRoutes {
       ),
       limits: clusterLimits(this.#feed.latest().numbers, machineFigures(settings), largestParent),
       quotas,
+      ...(refusals.length > 0 && { refusals }),
       memory: clusterMemory(survey.members),
       events: [...facts.events],
     };

@@ -1,0 +1,58 @@
+import assert from 'node:assert/strict';
+import { once } from 'node:events';
+import { connect as dial } from 'node:net';
+import { type TestContext, test } from 'node:test';
+import type { Cluster } from '@meerkat/api';
+import { connect } from '@meerkat/client';
+import { runMeerkat } from '../../harness/meerkat.ts';
+import { startAdminServer } from '../../support/admin/admin-servers.ts';
+import { untilCluster } from '../../support/admin/cluster-answers.ts';
+import { request } from '../../support/admin/http.ts';
+import { asSuperuser, superuserKey } from '../../support/admin/superuser.ts';
+
+async function start(t: TestContext, config: Record<string, string | number>) {
+  const { server, url } = await startAdminServer(config);
+  t.after(() => server.stop());
+  const open = async () => {
+    const socket = dial(server.port, '127.0.0.1').on('error', () => {});
+    t.after(() => socket.destroy());
+    await once(socket, 'connect');
+    return socket.resume();
+  };
+  return { server, url, open };
+}
+
+test('status names a request above jute.maxbuffer, but not another protocol', async (t) => {
+  const { server, url, open } = await start(t, { 'jute.maxbuffer': 10_000 });
+  const scan = await open();
+  scan.write('GET / HTTP/1.0\r\n\r\n');
+  await new Promise((resolve) => scan.on('close', resolve));
+  const fresh = await request(`${url}/api/v1/cluster?fresh`);
+  assert.equal(fresh.json<Cluster>().refusals, undefined);
+
+  const zk = await connect(server.connectString);
+  t.after(() => zk.close());
+  await assert.rejects(zk.setData('/', new Uint8Array(50_000)));
+  const { code, stdout } = await runMeerkat(['status', '--url', url]);
+  assert.notEqual(code, 0);
+  assert.match(
+    stdout,
+    /^Clients were disconnected: 127.0.0.1 has sent a request of 50 kB, above jute.maxbuffer=10000\./,
+  );
+});
+
+test('only a visitor that may list sessions sees the address that has reached a limit', async (t) => {
+  const { url, open } = await start(t, {
+    ...superuserKey,
+    maxClientCnxns: 3,
+    'enforce.auth.enabled': 'true',
+    'enforce.auth.schemes': 'digest',
+  });
+  for (let i = 0; i < 4; i++) await open();
+  const { refusals, health } = await untilCluster(url, (cluster) => 'refusals' in cluster);
+  const { reason, address, max, level } = refusals?.[0] ?? assert.fail();
+  assert.deepEqual([reason, address, max, level], ['maxClientCnxns', null, 3, 'warning']);
+  assert.equal(health.level, 'ok');
+  const answer = await request(`${url}/api/v1/cluster`, { headers: asSuperuser });
+  assert.equal(answer.json<Cluster>().refusals?.[0]?.address, '127.0.0.1');
+});
