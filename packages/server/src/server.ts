@@ -36,6 +36,7 @@ import type { Log } from './logging/log.ts';
 import { logProxyHeader } from './logging/security-events.ts';
 import { type BackupStart, MemberBackup } from './member-backup.ts';
 import { certificateNotes } from './members/certificate-report.ts';
+import { contactNotes } from './members/contact-report.ts';
 import { Inquirer } from './members/inquirer.ts';
 import {
   backupQuestion,
@@ -483,6 +484,7 @@ export class Server implements RunningServer {
         ...this.#view.syncProgress(),
         ...this.#backup.notes(),
         ...this.#refusals.notes(),
+        ...(this.replica.member?.role === 'leading' ? contactNotes(this.#events.list) : []),
         ...certificateNotes(
           { ...this.#security, httpTls: this.#admin?.tlsEndpoints ?? [] },
           this.#config.memberSecurity.sslQuorum,

@@ -57,7 +57,7 @@ peerTest('the cluster is described while its members stop one by one', [], async
     await untilCluster(
       urlOf(leader.id),
       ({ events, explanation }) =>
-        explanation.startsWith(`2 of 3 members serve. server.${other.id} does not answer.`) &&
+        explanation.startsWith(`2 of 3 members serve. server.${other.id} is not running`) &&
         events.some(({ kind, member }) => kind === 'memberLost' && member === String(other.id)),
     );
   });

@@ -175,7 +175,7 @@ export const HeldConnections = Type.Object({
 });
 export type HeldConnections = Static<typeof HeldConnections>;
 
-/** An event that the answering member has seen. */
+/** An event that the answering member has seen, or the loss of a member at its leader. */
 export const ClusterEvent = Type.Object({
   kind: Type.Enum([
     'started',

@@ -76,6 +76,17 @@ export const Slowness = Type.Object({
 });
 export type Slowness = Static<typeof Slowness>;
 
+/** The evidence about a member that does not answer. */
+export const Absence = Type.Object({
+  cause: Type.Optional(
+    Type.Enum(['refused', 'silent'], {
+      description: 'refused: nothing listens at its election port; silent: the question timed out',
+    }),
+  ),
+  lostMs: Type.Optional(Type.Number({ description: 'The time at which the leader lost it' })),
+});
+export type Absence = Static<typeof Absence>;
+
 const measured = (description: string) => nullable(Type.Number(), description);
 
 /** A member of the ensemble. A value is null if the member, or the leader, does not report it. */
@@ -105,6 +116,7 @@ export const ClusterMember = Type.Object({
   busyRatio: measured('The share of the time in which the main thread works, 0 to 1'),
   stop: StopAdvice,
   slow: nullable(Slowness),
+  absence: Type.Optional(Absence),
   isBehind: Type.Optional(
     Type.Boolean({ description: 'True if it serves, but lacks more than 10,000 transactions' }),
   ),

@@ -2,7 +2,6 @@ import { shellWord } from '@meerkat/protocol';
 import type {
   Cluster,
   ClusterEvent,
-  ClusterHealth,
   ClusterLimit,
   ClusterQuota,
   HeldConnections,
@@ -220,7 +219,7 @@ function withDisks(
 function healthSentences(cluster: Ensemble, language: Language): string[] {
   const { health, members } = cluster;
   const hints = members.flatMap(
-    (member) => syncText(member, language) ?? memberHint(member, language) ?? [],
+    (member) => syncText(member, language) ?? memberHint(member, cluster.nowMs, language) ?? [],
   );
   if (health.wait?.seemsUnlisted === true) {
     // It cannot ask the others, so it does not know whether they have a leader.
@@ -257,7 +256,7 @@ function healthSentences(cluster: Ensemble, language: Language): string[] {
         ...(health.wait ? [health.wait.text] : []),
         ...members.flatMap((member) => slowText(member, language)?.sentence ?? []),
         ...members.flatMap((member) => behindText(member, language) ?? []),
-        permitText(cluster, language) ?? spareText(health, language),
+        permitText(cluster, language) ?? spareText(cluster, language),
       ];
   }
 }
@@ -300,7 +299,13 @@ function permitText({ members }: Ensemble, language: Language): string | null {
   }[language];
 }
 
-function spareText({ spare }: ClusterHealth, language: Language): string {
+function spareText({ health: { spare }, members }: Ensemble, language: Language): string {
+  if (spare === 0 && members.some(({ voter, state }) => voter && !isServing(state))) {
+    return {
+      en: 'Do not stop a voter that serves.',
+      zh: '请勿停止正在提供服务的投票成员。',
+    }[language];
+  }
   if (spare === 0) {
     return { en: 'Do not stop a voter now.', zh: '现在请勿停止任何投票成员。' }[language];
   }

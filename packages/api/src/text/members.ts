@@ -1,7 +1,7 @@
 import type { ClusterMember, MemberState, Slowness, StopAdvice } from '../schemas/members.ts';
 import type { Language } from './language.ts';
 import { countText, latencyText } from './quantities.ts';
-import { elapsedText } from './wording.ts';
+import { elapsedText, paragraph } from './wording.ts';
 
 /** An answer about a member, for a cell of a table and in full. */
 export interface MemberAnswer {
@@ -298,28 +298,53 @@ export function isServing(state: MemberState): boolean {
 
 /** Explains why a member does not serve, or not yet in its role; else null. */
 export function memberHint(
-  { id, name, state, isJoining }: Pick<ClusterMember, 'id' | 'name' | 'state' | 'isJoining'>,
+  member: ClusterMember,
+  nowMs: number,
   language: Language,
 ): string | null {
+  const { id, name, state, isJoining } = member;
   if (isJoining === true) {
     return {
       en: `${name} is being added. ${isServing(state) ? 'If' : 'Run meerkat set-up on its machine, and if'} "meerkat member add" or "replace" no longer waits for it, repeat that command.`,
       zh: `正在添加 ${name}。${isServing(state) ? '' : '请在该机器上运行 meerkat set-up；'}如果 meerkat member add 或 replace 已不再等待，请重新运行该命令。`,
     }[language];
   }
+  if (state === 'unreachable') return absenceText(member, nowMs, language);
   const hints: Partial<Record<MemberState, Record<Language, string>>> = {
     'read-only': { en: `${name} serves only reads.`, zh: `${name} 仅提供读服务。` },
     looking: { en: `${name} has not joined a leader.`, zh: `${name} 尚未加入领导者。` },
     recovering: { en: `${name} loads its data.`, zh: `${name} 正在加载数据。` },
     stopping: { en: `${name} is stopping.`, zh: `${name} 正在停止。` },
     stalled: { en: `${name} does not keep up.`, zh: `${name} 未能跟上集群。` },
-    unreachable: { en: `${name} does not answer.`, zh: `${name} 没有响应。` },
     unknown: {
       en: `${name} runs ZooKeeper, and server.${id} has no client address without TLS. \`meerkat doctor\` asks it with your certificate.`,
       zh: `${name} 运行的是 ZooKeeper，且 server.${id} 没有非 TLS 的客户端地址。\`meerkat doctor\` 可用你的证书查询它。`,
     },
   };
   return hints[state]?.[language] ?? null;
+}
+
+/** Only its own machine knows why a member has ended or hangs. */
+function absenceText({ name, absence }: ClusterMember, nowMs: number, language: Language): string {
+  const diagnosis = {
+    refused: {
+      en: `${name} is not running, or still loads its data: it refuses connections.`,
+      zh: `${name} 未在运行，或仍在加载数据：它拒绝连接。`,
+    },
+    silent: {
+      en: `${name} does not answer, not even with a refusal: its process hangs, or its machine is down or cut off.`,
+      zh: `${name} 没有响应，也未拒绝连接：其进程已挂起，或其机器已宕机或网络不通。`,
+    },
+    unknown: { en: `${name} does not answer.`, zh: `${name} 没有响应。` },
+  }[absence?.cause ?? 'unknown'];
+  const age = absence?.lostMs === undefined ? null : elapsedText(nowMs - absence.lostMs, language);
+  const since = { en: `The leader lost it ${age} ago.`, zh: `领导者在 ${age}前与它失去联系。` };
+  // Without backticks, the command line does not add the options of the reader's machine.
+  const remedy = {
+    en: 'Run meerkat doctor on its machine, or read its log.',
+    zh: '请在该机器上运行 meerkat doctor，或查看其日志。',
+  };
+  return paragraph([diagnosis[language], age && since[language], remedy[language]], language);
 }
 
 /** The headings of the table of members. */

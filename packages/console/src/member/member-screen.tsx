@@ -28,7 +28,7 @@ export function MemberScreen({ cluster }: { cluster: Cluster }) {
     return <Empty icon="member" title={t('The ensemble has no member {id}.', { id })} />;
   const problem =
     overdueText(member, language.value)?.sentence ??
-    memberHint(member, language.value) ??
+    memberHint(member, cluster.nowMs, language.value) ??
     slowText(member, language.value)?.sentence;
   const hasOthers = members.length > 1;
   return (

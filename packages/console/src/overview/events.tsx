@@ -21,7 +21,7 @@ const tones: Record<ClusterEvent['kind'], Tone> = {
   snapshotFailed: 'critical',
 };
 
-/** The last events that this member has seen. */
+/** The last events that this member has seen, and the members that its leader has lost. */
 export function Events({ cluster }: { cluster: Cluster }) {
   return (
     <Section title={t('Last events')}>

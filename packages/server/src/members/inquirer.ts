@@ -1,4 +1,10 @@
-import { encodeInquiryMessage, type PeerNetwork, type Replica } from '@meerkat/engine';
+import type { Absence } from '@meerkat/api';
+import {
+  dialTimedOut,
+  encodeInquiryMessage,
+  type PeerNetwork,
+  type Replica,
+} from '@meerkat/engine';
 import { serverLimits } from '../base/limits.ts';
 import { Inquiry, type InquiryResult, noAnswer } from './inquiry.ts';
 
@@ -14,6 +20,12 @@ export class Inquirer {
     this.#replica = replica;
   }
 
+  /** The members whose last inquiry was refused or has timed out, by id. */
+  silences(): Map<number, Silence> {
+    const pools = [...this.#pools];
+    return new Map(pools.flatMap(([id, { silence }]) => (silence ? [[id, silence]] : [])));
+  }
+
   /** Returns the answer of member `id`. Never rejects. */
   async ask(id: number, question: string): Promise<InquiryResult> {
     const takesInquiries = this.#replica.member?.takesInquiries(id);
@@ -21,7 +33,10 @@ export class Inquirer {
     this.#pools.set(id, pool);
     // ZooKeeper logs an error for each inquiry. Two observers never hear each other's votes.
     const isUntried = takesInquiries === null && performance.now() >= pool.pausedUntilMs;
-    if (takesInquiries !== true && !isUntried) return 'unsupported';
+    if (takesInquiries !== true && !isUntried) {
+      pool.silence = undefined;
+      return 'unsupported';
+    }
     const [idle] = pool.idle;
     const inquiry = idle ?? (await this.#dial(id, pool));
     const answer = inquiry === null ? null : await this.#exchange(inquiry, question, pool);
@@ -36,18 +51,23 @@ export class Inquirer {
     const { member } = this.#replica;
     if (member === null || pool.all.size >= serverLimits.inquiriesPerMemberMax) return null;
     const hello = encodeInquiryMessage(member.context.ensemble.myId);
+    const silences = new Set<Silence | undefined>();
     for (const { host, electionPort: port } of member.view.addressesOf(id)) {
       const inquiry = new Inquiry(this.#network, serverLimits.answerBytesMax);
       const target = { host, port, hello, claim: member.view.expectedServer(id) };
       pool.all.add(inquiry);
       const isOpen = await new Promise<boolean>((resolve) => {
         inquiry.onOpened = () => resolve(true);
-        inquiry.onClosed = () => resolve(false);
+        inquiry.onClosed = (reason) => {
+          silences.add(silencesByReason.get(reason));
+          resolve(false);
+        };
         inquiry.stream = this.#network.dial(target, serverLimits.inquiryDialMs, inquiry);
       });
       if (isOpen) return inquiry;
       pool.all.delete(inquiry);
     }
+    pool.silence = silences.size === 1 ? [...silences][0] : undefined;
     return null;
   }
 
@@ -56,7 +76,9 @@ export class Inquirer {
     pool.idle.delete(inquiry);
     return new Promise((resolve) => {
       // After a power failure or a partition, the other inquiries are dead as well.
+      let isLate = false;
       const giveUp = (): void => {
+        isLate = true;
         for (const each of [inquiry, ...pool.idle]) each.close();
         pool.idle.clear();
       };
@@ -65,12 +87,14 @@ export class Inquirer {
         clearTimeout(timer);
         pool.all.delete(inquiry);
         pool.idle.delete(inquiry);
+        pool.silence = isLate ? 'silent' : undefined;
         resolve(null);
       };
       const onAnswer = (text: string): void => {
         clearTimeout(timer);
         inquiry.onText = () => inquiry.close();
         pool.idle.add(inquiry);
+        pool.silence = undefined;
         resolve(text);
       };
       inquiry.onText = (text) => {
@@ -89,4 +113,13 @@ interface Pool {
   /** Those of them without a question. */
   readonly idle: Set<Inquiry>;
   pausedUntilMs: number;
+  silence?: Silence | undefined;
 }
+
+/** The way in which a member has failed to answer. */
+export type Silence = NonNullable<Absence['cause']>;
+
+const silencesByReason = new Map<string, Silence>([
+  ['ECONNREFUSED', 'refused'],
+  [dialTimedOut, 'silent'],
+]);

@@ -3,6 +3,7 @@ import { notes } from '../../four-letter-words/monitor-word.ts';
 import { srvr } from '../../four-letter-words/status-words.ts';
 import { answerText } from '../../four-letter-words/word-context.ts';
 import { accessProblemIn, type Operations, operationsIn } from '../../members/ensemble-znodes.ts';
+import type { Silence } from '../../members/inquirer.ts';
 import type { MemberFacts } from '../../members/member-facts.ts';
 import type { AdminContext } from '../access/admin-context.ts';
 import { auditCommand, requireSuperuser } from '../access/operator-actions.ts';
@@ -42,6 +43,11 @@ export class ClusterAnswers {
       srvr: answerText(srvr, words) + answerText(notes, words),
       figures: new Map([...words.featureMetrics(), ...monitor.figures()]),
     };
+  }
+
+  /** See `Inquirer.silences`. */
+  silences(): Map<number, Silence> {
+    return this.#context.inquirer.silences();
   }
 
   /** The answer to `conf`. */

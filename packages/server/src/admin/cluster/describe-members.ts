@@ -4,6 +4,7 @@ import { bracketed, parseQuorumConfig } from '@meerkat/engine';
 import { asZxid, epochOf, formatZxid } from '@meerkat/protocol';
 import { hiddenFromCurator } from '../../base/curator-addresses.ts';
 import { adminLimits } from '../base/limits.ts';
+import { absenceOf } from './absences.ts';
 import { linkProspects } from './cluster-certificates.ts';
 import { slownessOf } from './slowness.ts';
 import { adviceByState, stopAdvice } from './stop-advice.ts';
@@ -24,6 +25,7 @@ export function describeMembers(survey: Survey): ClusterMember[] {
     const syncOverdueMs = Math.round(1000 * (figure('meerkat_sync_overdue_seconds') ?? 0));
     const droppedAuditEvents = figure('meerkat_audit_dropped_events') ?? 0;
     const sync = syncOf(member, leader);
+    const absence = absenceOf(survey, member);
     const validSeconds = figure('meerkat_certificate_expires_seconds');
     const { usesExpired, hasUnusableFiles, hasRenewedFiles } = linkProspects(member, survey);
     return {
@@ -53,6 +55,7 @@ export function describeMembers(survey: Survey): ClusterMember[] {
       slow: slownessOf(survey, member),
       ...(isBehind && { isBehind }),
       ...(sync && { sync }),
+      ...(absence && { absence }),
       ...(validSeconds !== null && { certificateExpiresMs: survey.timeMs + 1000 * validSeconds }),
       ...(usesExpired && { usesExpired }),
       ...(hasUnusableFiles && { hasUnusableFiles }),

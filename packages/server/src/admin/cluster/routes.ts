@@ -42,6 +42,7 @@ import { requireWriter } from '../identity/require-writer.ts';
 import type { OtherMembers } from '../inquiries/other-members.ts';
 import { machineFigures } from '../metrics/machine-figures.ts';
 import type { SampleFeed } from '../metrics/sample-feed.ts';
+import { clusterEvents } from './absences.ts';
 import { clusterBackup } from './cluster-backup.ts';
 import { clusterCertificates } from './cluster-certificates.ts';
 import { clusterHealth } from './cluster-health.ts';
@@ -240,7 +241,7 @@ export class ClusterRoutes {
       quotas,
       ...(refusals.length > 0 && { refusals }),
       memory: clusterMemory(survey.members),
-      events: [...facts.events],
+      events: clusterEvents(survey),
     };
     return { ...cluster, level: clusterLevel(cluster) };
   }

@@ -1,13 +1,16 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import type { MemberState } from '@meerkat/api';
+import type { ClusterEvent, MemberState } from '@meerkat/api';
 import { healthText, summaryText } from '@meerkat/api/text';
 import { overdueSync } from '../../four-letter-words/monitor-word.ts';
 import { answerText, type WordContext } from '../../four-letter-words/word-context.ts';
+import { contactNotes } from '../../members/contact-report.ts';
+import type { Silence } from '../../members/inquirer.ts';
 import type { MemberFacts } from '../../members/member-facts.ts';
 import { memberPlaces } from '../../members/member-places.ts';
 import { bareReport, parseMntr } from '../../members/member-report.ts';
 import { factsOf } from '../../members/testing/member-facts.ts';
+import { clusterEvents } from './absences.ts';
 import { clusterHealth } from './cluster-health.ts';
 import { clusterQuotas } from './cluster-memory.ts';
 import { describeMembers } from './describe-members.ts';
@@ -284,4 +287,55 @@ test('members that Curator does not find are marked, and stay healthy and free t
   );
   assert.equal(clusterHealth(members, survey.facts).level, 'ok');
   assert.deepEqual(stoppable(survey), [1, 2, 3]);
+});
+
+function eventOf(kind: ClusterEvent['kind'], member: string, timeMs: number): ClusterEvent {
+  return { kind, member, timeMs, count: 1, session: null, durationMs: null };
+}
+
+/** Adds the events of the leader, newest first, and the failure of an inquiry to zk3. */
+function withEvidence(survey: Survey, events: ClusterEvent[], silence?: Silence): Survey {
+  const texts = new Map(contactNotes(events));
+  const members = survey.members.map((each) =>
+    each.state === 'leader' ? { ...each, texts } : each,
+  );
+  return { ...survey, members, silences: new Map(silence && [[3, silence]]) };
+}
+
+test('a member that is down is described by the evidence, with one remedy', () => {
+  const detailOf = (events: ClusterEvent[], silence?: Silence, leader: Said = 'leader') => {
+    const survey = withEvidence(surveyOf(['follower', leader, 'unreachable']), events, silence);
+    return healthText(clusterOf(survey), 'en').detail;
+  };
+  const rest =
+    'Run meerkat doctor on its machine, or read its log. Do not stop a voter that serves.';
+  const lost = eventOf('memberLost', '3', -12_000);
+  assert.equal(
+    detailOf([lost], 'refused'),
+    `zk3 is not running, or still loads its data: it refuses connections. The leader lost it 12 s ago. ${rest}`,
+  );
+  assert.match(
+    detailOf([eventOf('leaderLost', '3', -5000)], 'silent'),
+    /^zk3 does not answer, not even with a refusal: .* lost it 5 s ago/,
+  );
+  const unexplained = `zk3 does not answer. ${rest}`;
+  assert.equal(detailOf([]), unexplained);
+  assert.equal(detailOf([eventOf('memberJoined', '3', -9000), lost]), unexplained);
+  assert.equal(detailOf([eventOf('leaderLost', '1', -9000), lost]), unexplained);
+  assert.equal(detailOf([], 'refused', measuring({ '1_stuck_ms': 0 })), unexplained);
+});
+
+test('a follower shows the members that its leader has lost, and an old loss is no finding', () => {
+  const own = [eventOf('leaderElected', '2', -50_000)];
+  const ofLeader = [
+    eventOf('memberJoined', '3', -9000),
+    eventOf('memberLost', '3', -12_000),
+    eventOf('memberJoined', '3', -40_000),
+  ];
+  const healthy = surveyOf(['follower', 'leader', 'follower'], { events: own });
+  const survey = withEvidence(healthy, ofLeader, 'refused');
+  assert.deepEqual(clusterEvents(survey), [...ofLeader.slice(0, 2), ...own]);
+  assert.equal(healthText(clusterOf(survey), 'en').detail, 'One member can be stopped.');
+  const leading = surveyOf(['leader', 'follower', 'follower'], { events: ofLeader });
+  assert.deepEqual(clusterEvents(withEvidence(leading, ofLeader)), ofLeader);
 });

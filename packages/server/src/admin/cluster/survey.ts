@@ -1,5 +1,6 @@
 import { counterOf, epochOf, type Zxid } from '@meerkat/protocol';
 import type { Operations } from '../../members/ensemble-znodes.ts';
+import type { Silence } from '../../members/inquirer.ts';
 import { memberLimits } from '../../members/limits.ts';
 import type { MemberFacts } from '../../members/member-facts.ts';
 import type { MemberPlace } from '../../members/member-places.ts';
@@ -13,6 +14,8 @@ export interface Survey {
   readonly members: readonly SurveyedMember[];
   /** From before the members were asked. Absent if this member's main thread has not answered. */
   readonly operations?: Operations | undefined;
+  /** See `Inquirer.silences`. Absent if all members have answered. */
+  readonly silences?: ReadonlyMap<number, Silence> | undefined;
   /** The ids of the voters that have failed `confirmVoters`. */
   readonly unconfirmed?: readonly number[];
 }

@@ -73,16 +73,18 @@ export class Surveyor {
         ...(place.id === facts.id ? own : await probe.ask(place)),
       })),
     );
+    const lacksAnswers = asked.some(({ state }) => state === 'unreachable');
+    const silences =
+      (lacksAnswers && isRunning && (await inTime(this.#admin.main.ask('silences')))) || undefined;
     // A dial that has just failed may have shown an expired certificate.
-    const hasNews =
-      certificatesOf(own) !== null && asked.some(({ state }) => state === 'unreachable');
+    const hasNews = certificatesOf(own) !== null && lacksAnswers;
     const { texts } = hasNews ? (await this.#askSelf()).report : own;
     const members = asked.map((each) =>
       each.id === facts.id && texts ? { ...each, texts } : each,
     );
     const previous = this.#lastWithin(adminLimits.comparedSurveyAgeMs);
     const survey = crossCheck(
-      withRates({ timeMs, facts, operations, members }, previous),
+      withRates({ timeMs, facts, operations, members, silences }, previous),
       previous,
     );
     this.#last = { survey, startMs };
