@@ -320,19 +320,35 @@ function noLeaderSentences(cluster: Ensemble, language: Language): string[] {
   const age =
     leaderlessSinceMs === null ? null : elapsedText(cluster.nowMs - leaderlessSinceMs, language);
   const verb = votersAnswering === 1 ? 'answers' : 'answer';
+  const cutOff = cutOffText(cluster, age, language);
   const sentences = {
     en: [
-      age === null ? 'No leader.' : `No leader for ${age}.`,
+      cutOff ?? (age === null ? 'No leader.' : `No leader for ${age}.`),
       `${votersAnswering} of ${voters} voters ${verb}${votersNeeded === null ? '' : `, ${votersNeeded} are needed`}.`,
     ],
     zh: [
-      age === null ? '没有领导者。' : `已有 ${age}没有领导者。`,
+      cutOff ?? (age === null ? '没有领导者。' : `已有 ${age}没有领导者。`),
       `${voters} 个投票成员中有 ${votersAnswering} 个响应${votersNeeded === null ? '' : `，需要 ${votersNeeded} 个`}。`,
     ],
   }[language];
   const syncs = cluster.members.flatMap((member) => syncText(member, language) ?? []);
   const remedy = cluster.health.wait?.text ?? noLeaderRemedy(cluster, language);
   return [...sentences.toSpliced(1, 0, ...syncs), remedy];
+}
+
+/** Returns null unless others follow a leader that the answering member has lost. */
+function cutOffText({ members }: Ensemble, age: string | null, language: Language): string | null {
+  const following = members.filter(({ self, state }) => !self && state === 'follower');
+  if (age === null || following.length === 0) return null;
+  const names = namesText(
+    following.map(({ name }) => name),
+    language,
+  );
+  const own = ownName(members);
+  return {
+    en: `${own} has reached no leader for ${age}, but ${names} ${following.length === 1 ? 'follows' : 'follow'} one.`,
+    zh: `${own} 已有 ${age}无法连接领导者，但 ${names} 正在跟随领导者。`,
+  }[language];
 }
 
 function noLeaderRemedy({ health, members }: Ensemble, language: Language): string {

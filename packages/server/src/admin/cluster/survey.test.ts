@@ -339,3 +339,12 @@ test('a follower shows the members that its leader has lost, and an old loss is 
   const leading = surveyOf(['leader', 'follower', 'follower'], { events: ofLeader });
   assert.deepEqual(clusterEvents(withEvidence(leading, ofLeader)), ofLeader);
 });
+
+test('a member that is cut off from the leader does not claim that there is none', () => {
+  const headlineOf = (second: Said) => {
+    const survey = surveyOf(['looking', second, 'unreachable'], { leaderlessSinceMs: -12_000 });
+    return healthText(clusterOf(survey), 'en').headline;
+  };
+  assert.equal(headlineOf('follower'), 'zk1 has reached no leader for 12 s, but zk2 follows one.');
+  assert.equal(headlineOf('looking'), 'No leader for 12 s.');
+});

@@ -93,6 +93,25 @@ test("a follower's quorum port may refuse connections, but must not drop them", 
   expect(checkEnsemble(survey), /quorum port of server.1/, /quorum port of server.3/);
 });
 
+test('only a member that refuses connections is to be started, and TLS is advised once', () => {
+  const remedyOf = (failure: string, election: string | null, usesTls: boolean) => {
+    const ports = [{ kind: 'election', address: 'zk:2', failure: election } as const];
+    const survey = surveyOf({}, { state: 'unreachable', failure, ports });
+    return checkEnsemble({ ...survey, usesTls })
+      .flatMap(({ remedy }) => remedy ?? [])
+      .join(' ');
+  };
+  assert.match(remedyOf('ECONNREFUSED', 'ECONNREFUSED', true), /^Its log says why .* start it/);
+  for (const election of [null, 'ETIMEDOUT']) {
+    assert.match(remedyOf('there is no answer', election, false), /a process that hangs/);
+    assert.doesNotMatch(remedyOf('there is no answer', election, false), /start|TLS/i);
+  }
+  for (const failure of ['ECONNREFUSED', 'ECONNRESET']) {
+    assert.match(remedyOf(failure, null, false), /TLS needs --client-configuration/);
+    assert.doesNotMatch(remedyOf(failure, null, true), /start|TLS/i);
+  }
+});
+
 test('wrong ids, differing lines and an even number of voters are named', () => {
   const { quorum } = surveyOf({}, {}, {});
   const survey = surveyOf({ conf: 'tickTime=1' }, { conf: 'tickTime=2', claimedId: 1, quorum });

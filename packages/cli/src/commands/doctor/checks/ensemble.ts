@@ -11,10 +11,11 @@ import { thresholds } from './thresholds.ts';
  *
  * @param hasHealth whether a member has told the health. It knows better whether there is a leader
  */
-export function checkEnsemble({ members, quorum }: Survey, hasHealth = false): Finding[] {
+export function checkEnsemble(survey: Survey, hasHealth = false): Finding[] {
+  const { members, quorum } = survey;
   const leaders = members.filter(({ state }) => state === 'leader' || state === 'standalone');
   const findings = members.flatMap((member) => [
-    assessed(stateOf(member, leaders[0]), (health) => levelOf(member, health)),
+    assessed(stateOf(member, leaders[0], survey), (health) => levelOf(member, health)),
     ...portProblems(member),
   ]);
   const hasLearner = members.some(({ state }) => state === 'follower' || state === 'observer');
@@ -62,7 +63,11 @@ function levelOf({ id, address, state }: SurveyedMember, cluster: Cluster): Leve
   return state === 'unreachable' && isServing(seen.state) ? undefined : cluster.health.level;
 }
 
-function stateOf(member: SurveyedMember, leader: SurveyedMember | undefined): Finding {
+function stateOf(
+  member: SurveyedMember,
+  leader: SurveyedMember | undefined,
+  survey: Survey,
+): Finding {
   const { name, address, state, failure, zxid, version } = member;
   if (state === 'unknown') {
     return skipped(
@@ -73,7 +78,7 @@ function stateOf(member: SurveyedMember, leader: SurveyedMember | undefined): Fi
   if (state === 'unreachable') {
     return warning(
       `${name} does not answer at ${address}: ${failure}`,
-      'Start it, or open that port. TLS needs --client-configuration.',
+      unreachableRemedy(member, survey),
     );
   }
   if (member.waitText) {
@@ -98,6 +103,20 @@ function stateOf(member: SurveyedMember, leader: SurveyedMember | undefined): Fi
   );
 }
 
+function unreachableRemedy({ failure, ports }: SurveyedMember, { usesTls }: Survey): string {
+  const tls = usesTls ? '' : ' TLS needs --client-configuration.';
+  if (failure === 'ECONNREFUSED') {
+    return ports.some((port) => port.failure === null)
+      ? `Its port for members is open, so check the client port.${tls}`
+      : `Its log says why it does not run. Remove that cause, and start it.${ports.length > 0 ? '' : tls}`;
+  }
+  if (failure === 'there is no answer' || failure === 'ETIMEDOUT') return silenceRemedy;
+  return `Check that address, and look for a refusal in its log.${tls}`;
+}
+
+const silenceRemedy =
+  'Look for a process that hangs, a machine that is down, or a firewall that drops packets.';
+
 function* portProblems({ name, state, ports }: SurveyedMember): Generator<Finding> {
   for (const { kind, address, failure } of ports) {
     // Only a leader has to listen at its quorum port. A refusal shows that packets get there.
@@ -105,7 +124,9 @@ function* portProblems({ name, state, ports }: SurveyedMember): Generator<Findin
     if (failure === null || isIdle) continue;
     yield warning(
       `the ${kind} port of ${name}, ${address}, is closed: ${failure}`,
-      'Start that member, or open the port in the firewall.',
+      failure === 'ETIMEDOUT'
+        ? silenceRemedy
+        : 'Start that member, or open the port in the firewall.',
     );
   }
 }

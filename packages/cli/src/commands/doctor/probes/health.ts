@@ -1,9 +1,10 @@
 import { Cluster } from '@meerkat/api';
 import type { ServerConfig } from '@meerkat/server';
-import type { AdminTarget } from '../../../admin/admin-client.ts';
-import { serves } from '../../../admin/members.ts';
+import { AdminError, type AdminTarget } from '../../../admin/admin-client.ts';
+import { Members, serves } from '../../../admin/members.ts';
 import { adminAddressOf } from '../../../machine/own-address.ts';
 import { type Admins, askAdmin } from './expiries.ts';
+import { probeLimits } from './limits.ts';
 import type { Survey } from './survey.ts';
 
 /**
@@ -28,7 +29,7 @@ export async function probeHealth(
     const others = members.flatMap(({ adminUrl, address, id }) =>
       adminUrl === null || adminUrl === own.adminUrl ? [] : askMember([adminUrl], address, id),
     );
-    answers.push(...(await Promise.all(named ? [...others, ask(named)] : others)));
+    answers.push(...(await Promise.all(named ? [...others, askServing(named)] : others)));
   }
   const best = answers.find(isOfServing) ?? answers.find((answer) => typeof answer !== 'string');
   return best ?? answers[0] ?? 'no admin server of Meerkat is known';
@@ -41,6 +42,17 @@ function configuredUrls(config: ServerConfig | null): string[] {
 
 function isOfServing(answer: Cluster | string): boolean {
   return typeof answer !== 'string' && serves(answer);
+}
+
+/** The first of several addresses may be that of a member that is cut off from the leader. */
+async function askServing(target: AdminTarget): Promise<Cluster | string> {
+  try {
+    const limited = { ...target, timeoutMs: probeLimits.timeoutMs };
+    return (await Members.ask(limited, { fresh: true })).cluster;
+  } catch (error) {
+    if (!(error instanceof AdminError)) throw error;
+    return error.message.replace(/\.$/, '');
+  }
 }
 
 function ask(target: AdminTarget): Promise<Cluster | string> {

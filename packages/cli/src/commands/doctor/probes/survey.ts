@@ -13,6 +13,8 @@ export interface Survey {
   readonly own: MemberAnswers;
   readonly ownId: number | null;
   readonly members: readonly SurveyedMember[];
+  /** Whether the members were asked with TLS. */
+  readonly usesTls?: boolean;
 }
 
 /** A member with the state of its ports. */
@@ -42,7 +44,8 @@ export async function surveyEnsemble(
   given?: readonly HostAndPort[],
 ): Promise<Survey> {
   const config = Array.isArray(target) ? null : target;
-  const kind = dial === dialPlain ? 'client' : 'secureClient';
+  const usesTls = dial !== dialPlain;
+  const kind = usesTls ? 'secureClient' : 'client';
   const seeds = Array.isArray(target) ? target : [ownAddress(target, kind)];
   const ask = async (client: HostAndPort | null) =>
     client === null
@@ -60,7 +63,7 @@ export async function surveyEnsemble(
       name: answers.address ?? 'the server',
       ports: [],
     }));
-    return { quorum, own, ownId, members };
+    return { quorum, own, ownId, members, usesTls };
   }
   const lines = [...quorum.members.values()]
     .sort((a, b) => a.id - b.id)
@@ -82,7 +85,7 @@ export async function surveyEnsemble(
     const [answers, ports] = await Promise.all([ask(client), dialPorts(line, client)]);
     return { ...answers, id, name: `server.${id}`, ports };
   });
-  return { quorum, own, ownId, members: await Promise.all(members) };
+  return { quorum, own, ownId, members: await Promise.all(members), usesTls };
 }
 
 function isSame(a: HostAndPort, b: HostAndPort | null | undefined): boolean {
