@@ -202,3 +202,45 @@ test('loopback is not blamed on one machine, behind a proxy, or with a port on a
   ])
     assert.match(text, /^Server 3 needs .* zk1:3888 \([\d.]+\) refuses .* Start server 1/);
 });
+
+/** A voter with a vote for server 2, whose lines differ from those of server 3 by a replacement. */
+function voterOf(sid: number, state: PeerState, from = '', to = ''): VoterContact {
+  const configText = linesOf(1, 2, 3).replace(from, to);
+  return { sid, failure: null, vote: { state, leader: 2, configText, ageMs: 2000 } };
+}
+
+test('a line with a wrong port names the member that has it, and both ports', () => {
+  const textOf = (voters: VoterContact[], leaderId: number | null) =>
+    leaderWaitText(waitOf({}, { voters, leaderId, phase: leaderId ? 'discovery' : 'election' }));
+  const moved = ['zk2:2888', 'zk2:2999'] as const;
+  const leader = voterOf(2, PeerState.leading, ...moved);
+  for (const leaderId of [2, null]) {
+    assert.equal(
+      textOf([voterOf(1, PeerState.following, ...moved), leader], leaderId),
+      'Server 3 has the quorum port 2888 in its line server.2, but server 2 listens on 2999. Correct that line on server 3, and restart it.',
+    );
+  }
+  assert.match(
+    textOf([voterOf(1, PeerState.looking, 'zk3:2888', 'zk3:2999')], 3),
+    /^Server 1 has the quorum port 2999 in its line server.3, but server 3 listens on 2888\./,
+  );
+  const refused = { sid: 2, failure: 'ECONNREFUSED', vote: null };
+  assert.match(
+    textOf([voterOf(1, PeerState.following, 'zk2:2888:3888', 'zk2:2888:3999'), refused], null),
+    /^Server 3 has the election port 3888 in its line server.2, but the members that serve have 3999/,
+  );
+  // Server 1 follows with the same line as server 3, so a proxy forwards that port.
+  assert.match(textOf([voterOf(1, PeerState.following), leader], 2), /^Server 3 waits for an/);
+});
+
+test('a member that is cut off from a leader that others follow blames only the link', () => {
+  const textOf = (state: PeerState) => {
+    const voters = [voterOf(1, state), { sid: 2, failure: 'ETIMEDOUT', vote: null }];
+    return leaderWaitText(waitOf({}, { voters }));
+  };
+  assert.match(
+    textOf(PeerState.following),
+    /^Server 3 is cut off from the leader: .* Check the firewalls and the network between server 3 and server 2\.$/,
+  );
+  assert.match(textOf(PeerState.looking), /Check the machine of server 2/);
+});

@@ -9,6 +9,7 @@ import {
   type LeaderWait,
   PeerState,
   parseQuorumConfig,
+  type QuorumConfig,
   QuorumConfigError,
   type QuorumMember,
   type QuorumView,
@@ -32,6 +33,8 @@ type Finding =
   | 'looking'
   | 'follows'
   | 'leads';
+
+type Port = 'electionPort' | 'quorumPort';
 
 type Wait = NonNullable<ClusterHealth['wait']>;
 
@@ -83,12 +86,69 @@ export function leaderWaitText(wait: LeaderWait, peers: PeerAddresses = unknownA
   if (founding === null) {
     const hasFiles = filesText?.startsWith(foundingText) === false && !seemsUnlisted(wait);
     const files = hasFiles ? [`${filesText.replace(/^./, (first) => first.toUpperCase())}.`] : [];
-    return [...files, ...states, ...remedyOf(wait, hasFiles)].join(' ');
+    const isOwnCause = !hasFiles && !seemsUnlisted(wait);
+    const cause = isOwnCause ? (wrongPortText(wait) ?? cutLinkText(wait, peers)) : null;
+    return cause ?? [...files, ...states, ...remedyOf(wait, hasFiles)].join(' ');
   }
   const { awaited, obstacles } = founding;
   const names = awaited.join(', ').replace(/, (?!.*, )/, ' and ');
   const start = `Run meerkat set-up there, or start ${awaited.length > 1 ? 'them' : 'it'}.`;
   return `This new ensemble waits for ${names}. ${start} ${obstacles}`.trimEnd();
+}
+
+/**
+ * Returns null unless a `server.N` line has another port than the one on which server N listens.
+ * That is intended behind a proxy, so a member that follows the leader with the same port proves
+ * the line right.
+ */
+function wrongPortText(wait: LeaderWait): string | null {
+  const { self, view, voters, leaderId, phase } = wait;
+  if (leaderId !== null && phase !== 'discovery') return null;
+  const own = view.current.config;
+  const lists = new Map([[self.id, own]]);
+  for (const { sid, vote } of voters) {
+    const list = configIn(vote?.configText ?? null);
+    if (list?.version === own.version) lists.set(sid, list);
+  }
+  const portsAt = (holder: number, id: number, port: Port): string | undefined =>
+    lists
+      .get(holder)
+      ?.members.get(id)
+      ?.addresses.map((address) => address[port])
+      .join('|');
+  const compare = (holder: number, id: number, port: Port): string[] => {
+    const [listed, real] = [portsAt(holder, id, port), portsAt(id, id, port)];
+    const followers = voters.filter((voter) => findingOf(voter, wait) === 'follows');
+    const working = followers.map(({ sid }) => portsAt(sid, id, port));
+    const right = real ?? working.find((ports) => ports !== undefined);
+    if (!listed || !right || listed === right || working.includes(listed)) return [];
+    const name = port === 'quorumPort' ? 'quorum port' : 'election port';
+    const truth = real ? `server ${id} listens on` : 'the members that serve have';
+    return [
+      `Server ${holder} has the ${name} ${listed} in its line server.${id}, but ${truth} ${right}. Correct that line on server ${holder}, and restart it.`,
+    ];
+  };
+  const leader = leaderId ?? voters.find((voter) => findingOf(voter, wait) === 'leads')?.sid;
+  const learners = leader === self.id ? voters.map(({ sid }) => sid) : [self.id];
+  const unlinked = voters.filter((voter) =>
+    ['refused', 'timedOut'].includes(findingOf(voter, wait)),
+  );
+  const [text = null] = [
+    ...(leader === undefined ? [] : learners.flatMap((id) => compare(id, leader, 'quorumPort'))),
+    ...unlinked.flatMap(({ sid }) => compare(self.id, sid, 'electionPort')),
+  ];
+  return text;
+}
+
+/** Returns null unless a voter follows a leader from which this member gets no packets. */
+function cutLinkText(wait: LeaderWait, peers: PeerAddresses): string | null {
+  const { self, voters, leaderId } = wait;
+  const follower = voters.find((voter) => findingOf(voter, wait) === 'follows');
+  const leader = voters.find(({ sid }) => sid === follower?.vote?.leader);
+  if (leaderId !== null || follower === undefined || leader === undefined) return null;
+  if (!['timedOut', 'silent'].includes(findingOf(leader, wait))) return null;
+  const [lost, witness] = [leader, follower].map((voter) => voterText(voter, wait, peers));
+  return `Server ${self.id} is cut off from the leader: ${lost}, but ${witness}. Check the firewalls and the network between server ${self.id} and server ${leader.sid}.`;
 }
 
 /** Returns null unless the member listens only on loopback, beside voters on other machines. */
@@ -197,10 +257,14 @@ function findingOf({ failure, vote }: VoterContact, { self }: LeaderWait): Findi
 
 /** A vote without a readable configuration says nothing against a member. */
 function lists(configText: string | null, id: number): boolean {
+  return configIn(configText)?.members.has(id) ?? true;
+}
+
+function configIn(text: string | null): QuorumConfig | null {
   try {
-    return !configText || parseQuorumConfig(configText).members.has(id);
+    return text ? parseQuorumConfig(text) : null;
   } catch (error) {
-    if (error instanceof QuorumConfigError) return true;
+    if (error instanceof QuorumConfigError) return null;
     throw error;
   }
 }
@@ -275,7 +339,7 @@ function contactRemedy(voters: readonly VoterContact[], wait: LeaderWait): strin
   return fitting.slice(0, 1);
 }
 
-function addressText(view: QuorumView, id: number, port: 'electionPort' | 'quorumPort'): string {
+function addressText(view: QuorumView, id: number, port: Port): string {
   const addresses = view.addressesOf(id);
   return addresses.map((address) => `${bracketed(address.host)}:${address[port]}`).join('|');
 }
