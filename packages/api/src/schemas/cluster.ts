@@ -136,6 +136,7 @@ export const ClusterBackup = Type.Object(
     failing: Type.Array(Type.String(), {
       description: 'The names of the members whose archiver does not run, or has a problem',
     }),
+    isFailing: Type.Optional(Type.Boolean({ description: 'True if no archiver works at all' })),
     problems: Type.Optional(
       Type.Array(Type.Object({ member: Type.String(), text: Type.String() }), {
         description: 'The reasons that those archivers give, in English',

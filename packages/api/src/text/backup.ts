@@ -29,14 +29,21 @@ export function backupText(backup: Backup, language: Language): string {
     ],
   }[language];
   const [noArchiver = null, readLog = null, sameDisk = null] = sentences;
+  const state = [
+    ageText(backup, language),
+    drillText(backup, language),
+    drillProblem && asSentence(drillProblem),
+  ];
+  const faults = [
+    failing.length > 0 ? noArchiver : null,
+    ...reasons.map(asSentence),
+    where === undefined ? null : readLog,
+  ];
+  // The age of a backup that has only begun to fail would read as good news.
+  const isFaultFirst = backup.isFailing === true && backup.state !== 'tooOld';
   return paragraph(
     [
-      ageText(backup, language),
-      drillText(backup, language),
-      drillProblem && asSentence(drillProblem),
-      failing.length > 0 ? noArchiver : null,
-      ...reasons.map(asSentence),
-      where === undefined ? null : readLog,
+      ...(isFaultFirst ? [...faults, ...state] : [...state, ...faults]),
       onDataDisk.length > 0 ? sameDisk : null,
     ],
     language,
@@ -45,13 +52,14 @@ export function backupText(backup: Backup, language: Language): string {
 
 /** Names the gravest problem of a backup that is not ok, for a headline. */
 export function backupAlarm(
-  { state, drill, failing, onDataDisk }: Backup,
+  { state, drill, failing, isFailing, onDataDisk }: Backup,
   language: Language,
 ): string {
   const say = (en: string, zh: string) => ({ en, zh })[language];
   if (drill === 'failed')
     return say("The backup's restore test has failed.", '备份的恢复演练失败。');
   if (state === 'tooOld') return say('The backup is too old.', '备份已过旧。');
+  if (isFailing === true) return say('The backup fails.', '备份失败。');
   if (drill === 'overdue')
     return say("The backup's restore test is overdue.", '备份的恢复演练已逾期。');
   return onDataDisk?.length || failing.length === 0

@@ -60,7 +60,8 @@ export class Repository {
     beginPhase({ name: 'Opening the store' });
     if (!(await Repository.exists(store))) {
       const reason = `it has no ${repositoryKey}, so it is not a backup store`;
-      throw new StoreError(`open ${store.address}`, reason);
+      const advice = 'Check its address, and for a folder that its volume is mounted.';
+      throw new StoreError(`open ${store.address}`, reason, advice);
     }
     const settings = await unencrypted(store, codec).document(repositoryKey, settingsShape);
     if (settings.format !== format) {

@@ -7,13 +7,9 @@ export class StoreError extends ArchiveError {
   readonly isMissing: boolean;
 
   /** @param action a verb and its object, as in `read /backup/repository.json` */
-  constructor(
-    action: string,
-    cause: unknown,
-    advice = 'Check the address of the store, its free space, and the permissions of this process.',
-  ) {
+  constructor(action: string, cause: unknown, advice: string = adviceFor(cause)) {
     super(`Cannot ${action}: ${reasonOf(cause)}. ${advice}`);
-    this.isMissing = cause instanceof Error && 'code' in cause && cause.code === 'ENOENT';
+    this.isMissing = codeOf(cause) === 'ENOENT';
   }
 }
 
@@ -34,6 +30,28 @@ export class DamagedObjectError extends DamagedFileError {
 export function returnDamage(error: unknown): DamagedObjectError {
   if (error instanceof DamagedObjectError) return error;
   throw error;
+}
+
+function adviceFor(cause: unknown): string {
+  switch (codeOf(cause)) {
+    case 'ENOENT':
+    case 'ESTALE':
+      return 'Check that its volume is mounted, and that the path is right.';
+    case 'ENOSPC':
+    case 'EDQUOT':
+      return 'Free space on its volume, or enlarge that.';
+    case 'EACCES':
+    case 'EPERM':
+      return 'Let the user of this process read and write that folder.';
+    case 'EROFS':
+      return 'Mount its volume for writing.';
+    default:
+      return 'Check the address of the store, its free space, and the permissions of this process.';
+  }
+}
+
+function codeOf(cause: unknown): unknown {
+  return cause instanceof Error && 'code' in cause ? cause.code : undefined;
 }
 
 function reasonOf(cause: unknown): string {

@@ -47,6 +47,7 @@ export function* backupNotes(status: BackupFiles['status']): Generator<[string, 
   );
   if (problem) yield ['meerkat_backup_problem', problem];
   if (status?.drill?.problem) yield ['meerkat_backup_drill_problem', status.drill.problem];
+  if (status?.state === 'spooling') yield ['meerkat_backup_store_down', 1];
   if (status?.isSpoolFull) yield ['meerkat_backup_spool_full', 1];
   if (status?.isOnDataDisk) yield ['meerkat_backup_on_data_disk', 1];
 }

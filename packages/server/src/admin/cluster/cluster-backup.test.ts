@@ -151,3 +151,20 @@ test("a store on the disk of a member's data is a warning, unless all are on one
     assert.match(backup.explanation, /same file system as the data of zk1,/);
   }
 });
+
+test('a store that is down is a warning at once, also right after the start', () => {
+  const problem = 'Cannot list /store: ENOENT.';
+  const young = (status: Partial<BackupStatus>) => ({
+    ...archived(9000, status),
+    uptimeMs: 20_000,
+  });
+  const down = young({ state: 'spooling', problem });
+  for (const member of [down, { ...down, uptimeMs: hourMs }]) {
+    const backup = backupOf(member, member) ?? assert.fail();
+    assert.deepEqual([backup.level, backupAlarm(backup, 'en')], ['warning', 'The backup fails.']);
+    assert.match(backup.explanation, /^No archiver works .* ENOENT\. The backup is 9 s old\./);
+  }
+  const waiting = young({ state: 'waiting', problem: 'The server does not serve.' });
+  assert.deepEqual(backupOf(waiting, waiting)?.failing, []);
+  assert.equal(backupOf(down, young({}), young({}))?.level, 'ok');
+});

@@ -19,7 +19,10 @@ export function clusterBackup(members: readonly Member[]): ClusterBackup | null 
   const started = backed.filter((member) => !has(member, 'starting'));
   const state = current.length > 0 ? 'current' : started.length > 0 ? 'tooOld' : 'starting';
   const drill = drillOf(best);
-  const failing = started.filter((member) => !has(member, 'archiver_up'));
+  // After a start, an archiver may wait for the members. A store that is down is a fault at once.
+  const failing = backed.filter((member) =>
+    started.includes(member) ? !has(member, 'archiver_up') : has(member, 'store_down'),
+  );
   const onDataDisk = backed.filter((member) => has(member, 'on_data_disk'));
   const drillProblem = drill === 'failed' && best.texts?.get('meerkat_backup_drill_problem');
   const ageMs = ageMsOf(youngest(candidates, 'age_seconds') ?? best, 'age_seconds');
@@ -41,6 +44,7 @@ export function clusterBackup(members: readonly Member[]): ClusterBackup | null 
     drillAgeMs: ageMsOf(best, 'drill_age_seconds'),
     reportedBy: best.name,
     failing: failing.map(({ name }) => name),
+    ...(failing.length === backed.length && { isFailing: true }),
     problems: failing.flatMap(({ name, texts }) => {
       const text = texts?.get('meerkat_backup_problem');
       return text === undefined ? [] : { member: name, text };
