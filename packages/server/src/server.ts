@@ -50,6 +50,7 @@ import { LossAcceptor } from './members/loss-acceptor.ts';
 import { keepAddresses } from './members/member-addresses.ts';
 import { RecentRefusals } from './members/recent-refusals.ts';
 import { stepDown } from './members/step-down.ts';
+import { waitNotes } from './members/wait-report.ts';
 import { MemberQuotas } from './memory/member-quotas.ts';
 import { MemoryWatch, withinMemory } from './memory/memory-watch.ts';
 import { withDiskAdvice } from './messages/disk-advice.ts';
@@ -484,6 +485,7 @@ export class Server implements RunningServer {
         ...this.#view.syncProgress(),
         ...this.#backup.notes(),
         ...this.#refusals.notes(),
+        ...waitNotes(this.#describeWait()),
         ...(this.replica.member?.role === 'leading' ? contactNotes(this.#events.list) : []),
         ...certificateNotes(
           { ...this.#security, httpTls: this.#admin?.tlsEndpoints ?? [] },

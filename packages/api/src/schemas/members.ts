@@ -117,6 +117,9 @@ export const ClusterMember = Type.Object({
   stop: StopAdvice,
   slow: nullable(Slowness),
   absence: Type.Optional(Absence),
+  wait: Type.Optional(
+    Type.String({ description: 'Why it has no leader, and the remedy, in its own English words' }),
+  ),
   isBehind: Type.Optional(
     Type.Boolean({ description: 'True if it serves, but lacks more than 10,000 transactions' }),
   ),

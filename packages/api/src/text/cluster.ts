@@ -21,6 +21,7 @@ import {
   memberHint,
   namesText,
   overdueText,
+  slowDiskRemedy,
   slowText,
   syncText,
   tlsFilesText,
@@ -249,15 +250,18 @@ function healthSentences(cluster: Ensemble, language: Language): string[] {
       return noLeaderSentences(cluster, language);
     case 'healthy':
     case 'slow':
-    case 'degraded':
+    case 'degraded': {
+      const wait = health.wait?.text;
       return [
         servingText(cluster, language),
         ...hints,
-        ...(health.wait ? [health.wait.text] : []),
+        wait === undefined || hints.some((hint) => hint.includes(wait)) ? null : wait,
         ...members.flatMap((member) => slowText(member, language)?.sentence ?? []),
+        slowDiskRemedy(members, language),
         ...members.flatMap((member) => behindText(member, language) ?? []),
         permitText(cluster, language) ?? spareText(cluster, language),
-      ];
+      ].filter((sentence) => sentence !== null);
+    }
   }
 }
 

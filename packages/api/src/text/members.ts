@@ -241,12 +241,13 @@ export function behindText(member: ClusterMember, language: Language): string | 
 
 /** Says how slow a member is, and why; null if it is not slow. */
 export function slowText(
-  { name, slow }: Pick<ClusterMember, 'name' | 'slow'>,
+  { name, slow, busyRatio }: Pick<ClusterMember, 'name' | 'slow' | 'busyRatio'>,
   language: Language,
 ): MemberAnswer | null {
   if (slow === null) return null;
   const late = latencyText(slow.lateMs);
-  const cause = causes[slow.cause][language];
+  const isStarved = slow.cause === 'load' && busyRatio !== null && busyRatio < overloadedRatioMin;
+  const cause = (isStarved ? starvedCause : causes[slow.cause])[language];
   return {
     en: {
       short: `acknowledges ${late} late`,
@@ -256,6 +257,28 @@ export function slowText(
       short: `确认慢 ${late}`,
       sentence: `${name} 的确认比 ${slow.comparedWith} 慢 ${late}。${cause}`,
     },
+  }[language];
+}
+
+/** The share of its time from which a member is busy enough to be called overloaded. */
+const overloadedRatioMin = 0.5;
+
+const starvedCause = {
+  en: 'It is not busy, but gets the processor late: look for other load on its machine.',
+  zh: '它并不繁忙，但未能及时分到 CPU：请检查该机器上的其他负载。',
+};
+
+/** Says what to do about slow disks; null if no member has one. */
+export function slowDiskRemedy(
+  members: readonly Pick<ClusterMember, 'name' | 'slow'>[],
+  language: Language,
+): string | null {
+  const slow = members.flatMap(({ name, slow }) => (slow?.cause === 'disk' ? name : []));
+  if (slow.length === 0) return null;
+  const names = namesText(slow, language);
+  return {
+    en: `Give dataLogDir a fast disk of its own on ${names}.`,
+    zh: `请在 ${names} 上为 dataLogDir 提供独立的快速磁盘。`,
   }[language];
 }
 
@@ -302,7 +325,7 @@ export function memberHint(
   nowMs: number,
   language: Language,
 ): string | null {
-  const { id, name, state, isJoining } = member;
+  const { id, name, state, isJoining, wait = null } = member;
   if (isJoining === true) {
     return {
       en: `${name} is being added. ${isServing(state) ? 'If' : 'Run meerkat set-up on its machine, and if'} "meerkat member add" or "replace" no longer waits for it, repeat that command.`,
@@ -321,7 +344,8 @@ export function memberHint(
       zh: `${name} 运行的是 ZooKeeper，且 server.${id} 没有非 TLS 的客户端地址。\`meerkat doctor\` 可用你的证书查询它。`,
     },
   };
-  return hints[state]?.[language] ?? null;
+  const hint = hints[state]?.[language];
+  return hint === undefined ? null : paragraph([hint, wait], language);
 }
 
 /** Only its own machine knows why a member has ended or hangs. */

@@ -27,22 +27,17 @@ import {
 } from './options.ts';
 import type { Report } from './print-report.ts';
 import { endedSessionLines, sessionDetailLines, sessionLines } from './session-lines.ts';
-import { statusLines } from './status-lines.ts';
+import { statusLines, withWaitOf } from './status-lines.ts';
 
 /** `meerkat status`. */
 export async function statusReport(target: AdminTarget): Promise<Report> {
   const { first, chosen } = await Members.ask(target, { fresh: true });
   // Only a member itself knows why it waits, so its view stays unless it lacks the leader.
   const { cluster } = first.cluster.leaderId === null ? chosen : first;
-  const wait = cluster === first.cluster ? undefined : first.cluster.health.wait?.text;
   return {
     json: cluster,
     exitStatus: ExitStatus[clusterLevel(cluster)],
-    lines: (display) =>
-      joinBlocks(
-        statusLines(cluster, display),
-        wait === undefined ? [] : proseLines(`${first.url} reports: ${wait}`, display, 'yellow'),
-      ),
+    lines: (display) => statusLines(withWaitOf(first.cluster, cluster), display),
   };
 }
 

@@ -43,6 +43,28 @@ export function statusLines(cluster: Cluster, display: Display): string[] {
 }
 
 /**
+ * Adds the wait of one member to the view of another, which lacks it if the two are cut off from
+ * each other, or if one runs an earlier release.
+ */
+export function withWaitOf({ selfId, health }: Cluster, cluster: Cluster): Cluster {
+  const wait = health.wait?.text;
+  if (wait === undefined || selfId === cluster.selfId) return cluster;
+  const waiting = cluster.members.find(({ id }) => id === selfId);
+  if (waiting?.wait !== undefined) return cluster;
+  // A member that the other one does not list has no row.
+  if (waiting === undefined || isServing(waiting.state))
+    return {
+      ...cluster,
+      health: { ...cluster.health, wait: { text: wait, seemsUnlisted: false } },
+    };
+  const state = waiting.state === 'read-only' ? waiting.state : 'looking';
+  const members = cluster.members.map((each) =>
+    each === waiting ? ({ ...each, state, wait } as const) : each,
+  );
+  return { ...cluster, members };
+}
+
+/**
  * Returns the health of an ensemble, its backup and certificates, limits that are near, heavy
  * clients, and its members.
  */

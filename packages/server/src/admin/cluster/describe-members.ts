@@ -3,6 +3,7 @@ import { isServing } from '@meerkat/api/text';
 import { bracketed, parseQuorumConfig } from '@meerkat/engine';
 import { asZxid, epochOf, formatZxid } from '@meerkat/protocol';
 import { hiddenFromCurator } from '../../base/curator-addresses.ts';
+import { reportedWait } from '../../members/wait-report.ts';
 import { adminLimits } from '../base/limits.ts';
 import { absenceOf } from './absences.ts';
 import { linkProspects } from './cluster-certificates.ts';
@@ -26,6 +27,7 @@ export function describeMembers(survey: Survey): ClusterMember[] {
     const droppedAuditEvents = figure('meerkat_audit_dropped_events') ?? 0;
     const sync = syncOf(member, leader);
     const absence = absenceOf(survey, member);
+    const wait = isServing(state) ? null : reportedWait(member);
     const validSeconds = figure('meerkat_certificate_expires_seconds');
     const { usesExpired, hasUnusableFiles, hasRenewedFiles } = linkProspects(member, survey);
     return {
@@ -56,6 +58,7 @@ export function describeMembers(survey: Survey): ClusterMember[] {
       ...(isBehind && { isBehind }),
       ...(sync && { sync }),
       ...(absence && { absence }),
+      ...(wait && { wait }),
       ...(validSeconds !== null && { certificateExpiresMs: survey.timeMs + 1000 * validSeconds }),
       ...(usesExpired && { usesExpired }),
       ...(hasUnusableFiles && { hasUnusableFiles }),

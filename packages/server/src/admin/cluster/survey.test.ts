@@ -10,6 +10,7 @@ import type { MemberFacts } from '../../members/member-facts.ts';
 import { memberPlaces } from '../../members/member-places.ts';
 import { bareReport, parseMntr } from '../../members/member-report.ts';
 import { factsOf } from '../../members/testing/member-facts.ts';
+import { waitNotes } from '../../members/wait-report.ts';
 import { clusterEvents } from './absences.ts';
 import { clusterHealth } from './cluster-health.ts';
 import { clusterQuotas } from './cluster-memory.ts';
@@ -347,4 +348,28 @@ test('a member that is cut off from the leader does not claim that there is none
   };
   assert.equal(headlineOf('follower'), 'zk1 has reached no leader for 12 s, but zk2 follows one.');
   assert.equal(headlineOf('looking'), 'No leader for 12 s.');
+});
+
+test('the cause of a wait follows the name of its member once, whichever member is asked', () => {
+  const wait = { text: 'Why.', seemsUnlisted: false };
+  for (const facts of [{ id: 1 }, { id: 3, wait }]) {
+    const survey = surveyOf(['leader', 'follower', 'looking'], facts);
+    const members = survey.members.map((each) => ({ ...each, texts: new Map(waitNotes(wait)) }));
+    assert.equal(
+      healthText(clusterOf({ ...survey, members }), 'en').detail,
+      'zk3 has not joined a leader. Why. Do not stop a voter that serves.',
+    );
+  }
+});
+
+test('a slow disk has a remedy, and a member that is not busy is not called overloaded', () => {
+  const detailOf = (figures: Record<string, number>) => {
+    const leader = measuring({ '1_ack_ms': 1, '2_ack_ms': 1, '3_ack_ms': 9 });
+    return healthText(clusterOf(surveyOf([leader, 'follower', ['follower', figures]])), 'en')
+      .detail;
+  };
+  assert.match(detailOf({}), /disk is slow.* Give dataLogDir a fast disk of its own on zk3\./);
+  const delayed = { meerkat_loop_delay_ms: 5 };
+  assert.match(detailOf({ ...delayed, meerkat_busy_ratio: 0.95 }), /It is overloaded/);
+  assert.doesNotMatch(detailOf({ ...delayed, meerkat_busy_ratio: 0.16 }), /overloaded|dataLogDir/);
 });
