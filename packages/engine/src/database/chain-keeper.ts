@@ -3,6 +3,7 @@ import { type Disk, type DiskDone, DiskError, type SmallFile } from '../base/por
 import {
   type Chain,
   chainAt,
+  chainEnd,
   chainFile,
   chainText,
   type DataDirectories,
@@ -56,6 +57,17 @@ export class ChainKeeper implements LogRecorder {
     this.#isEndDue = false;
   }
 
+  /**
+   * Reads `moves` before a replacement of the history can remove the files. With a lower number
+   * afterwards, an older copy of `dataLogDir` would pass for one that is ahead.
+   */
+  keepMoves(): void {
+    const { snapshots, logs } = this.#directories;
+    if (logs === snapshots) return;
+    const numbers = [snapshots, logs].map((each) => readChainFile(this.#disk, each)?.moves ?? 0);
+    this.#moves = Math.max(this.#moves, ...numbers);
+  }
+
   /** Writes nothing any more, because the directories are no longer this server's. */
   abandon(): void {
     this.#isAbandoned = true;
@@ -66,7 +78,10 @@ export class ChainKeeper implements LogRecorder {
     const { snapshots, logs, dataLogDir } = this.#directories;
     const [ofData, ofLogs] = [snapshots, logs].map((each) => readChainFile(this.#disk, each));
     const hasMoved = (ofData?.directory ?? null) !== (logs === snapshots ? null : dataLogDir);
-    this.#moves = Math.max(this.#moves, ofData?.moves ?? 0, ofLogs?.moves ?? 0) + Number(hasMoved);
+    const known = Math.max(this.#moves, ofData?.moves ?? 0, ofLogs?.moves ?? 0);
+    // A crash while a history is replaced loses both files. A zxid is above the numbers they had.
+    const isLost = known === 0 && logs !== snapshots && ofData === null;
+    this.#moves = (isLost ? chainEnd(chain) : known) + Number(hasMoved);
     this.#isDirectoryDue = logs !== snapshots && ofData?.moves !== this.#moves;
     this.#chain = chain;
     this.#isEndDue = true;

@@ -181,6 +181,7 @@ export class StoredHistory {
     if (this.doubt !== null) this.#inherited = null;
     this.doubt = null;
     this.keeper.forget();
+    this.keeper.keepMoves();
     // Also needed when the directory of a member is started as a standalone server.
     this.#settingAside(() => finishAdoption(disk, dataDir, dataLogDir));
     if (isMember && isLossDecided(disk, dataDir, 'discard')) this.#discard();

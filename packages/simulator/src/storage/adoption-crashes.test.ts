@@ -1,7 +1,7 @@
 /** A member loses power at each disk operation with which it adopts the snapshot of its leader. */
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { listLogs, listSnapshots, readChainFile } from '@meerkat/engine';
+import { chainFile, listLogs, listSnapshots, readChainFile } from '@meerkat/engine';
 import { ScriptedCluster } from '../ensemble/scripted-cluster.ts';
 import { type EnsembleMember, ProcessDied } from '../members/ensemble-member.ts';
 import { has, write } from '../testing/wrong-disks.ts';
@@ -162,3 +162,31 @@ test('a copy of dataLogDir from any step before a snapshot has its name is outda
     assert.match(doubtAtStart(scene) ?? '', /The logs are an older copy/, at);
   }
 });
+
+for (const losesChains of [false, true]) {
+  const event = losesChains ? 'a crash has taken both chains' : 'the member has replaced it once';
+  test(`an older copy of dataLogDir stays outdated after ${event}`, () => {
+    const scene = behind(true);
+    const { cluster, member } = scene;
+    cluster.start().advance(slowDiskMs);
+    write(cluster, '/d');
+    cluster.crash([member]);
+    const copy = [...member.disk.durableFiles(member.logDirectory)].map(
+      ([name, bytes]) => [name, bytes.slice()] as const,
+    );
+    for (const path of ['/e', '/f', '/g']) {
+      if (losesChains && path === '/e')
+        for (const each of [member.snapshotDirectory, member.logDirectory])
+          member.disk.remove(`${each}/${chainFile}`);
+      write(cluster, path);
+      cluster.start().advance(slowDiskMs);
+      write(cluster, `${path}/child`);
+      cluster.crash([member]);
+      member.disk.removeDirectory(member.logDirectory);
+      for (const [name, bytes] of copy) member.disk.place(`${member.logDirectory}/${name}`, bytes);
+      cluster.markDamaged(member);
+      assert.notEqual(doubtAtStart(scene), undefined, path);
+      cluster.crash([member]);
+    }
+  });
+}
