@@ -233,6 +233,18 @@ test('a line with a wrong port names the member that has it, and both ports', ()
   assert.match(textOf([voterOf(1, PeerState.following), leader], 2), /^Server 3 waits for an/);
 });
 
+test('without a follower, a port behind a proxy is not called wrong', () => {
+  const mapped = ['zk2:2888:3888', 'zk2:12888:13888'] as const;
+  const dead = { ...voterOf(2, PeerState.looking, ...mapped), failure: 'ECONNREFUSED' };
+  const text = leaderWaitText(waitOf({}, { voters: [dead], leaderId: null, phase: 'election' }));
+  assert.match(text, /^Server 3 needs .* Start server 2/);
+  const voters = [voterOf(2, PeerState.leading, ...mapped)];
+  assert.match(
+    leaderWaitText(waitOf({}, { voters, leaderId: 2, phase: 'discovery' })),
+    /Unless a proxy forwards that port, correct .* Server 3 waits for/,
+  );
+});
+
 test('a member that is cut off from a leader that others follow blames only the link', () => {
   const textOf = (state: PeerState) => {
     const voters = [voterOf(1, state), { sid: 2, failure: 'ETIMEDOUT', vote: null }];

@@ -87,7 +87,7 @@ export function leaderWaitText(wait: LeaderWait, peers: PeerAddresses = unknownA
     const hasFiles = filesText?.startsWith(foundingText) === false && !seemsUnlisted(wait);
     const files = hasFiles ? [`${filesText.replace(/^./, (first) => first.toUpperCase())}.`] : [];
     const isOwnCause = !hasFiles && !seemsUnlisted(wait);
-    const cause = isOwnCause ? (wrongPortText(wait) ?? cutLinkText(wait, peers)) : null;
+    const cause = isOwnCause ? (wrongPortText(wait, states) ?? cutLinkText(wait, peers)) : null;
     return cause ?? [...files, ...states, ...remedyOf(wait, hasFiles)].join(' ');
   }
   const { awaited, obstacles } = founding;
@@ -99,9 +99,11 @@ export function leaderWaitText(wait: LeaderWait, peers: PeerAddresses = unknownA
 /**
  * Returns null unless a `server.N` line has another port than the one on which server N listens.
  * That is intended behind a proxy, so a member that follows the leader with the same port proves
- * the line right.
+ * the line right. Without such a member, nothing proves it wrong either.
+ *
+ * @param states the sentences about the voters, which follow a text without that proof
  */
-function wrongPortText(wait: LeaderWait): string | null {
+function wrongPortText(wait: LeaderWait, states: readonly string[]): string | null {
   const { self, view, voters, leaderId, phase } = wait;
   if (leaderId !== null && phase !== 'discovery') return null;
   const own = view.current.config;
@@ -116,28 +118,30 @@ function wrongPortText(wait: LeaderWait): string | null {
       ?.members.get(id)
       ?.addresses.map((address) => address[port])
       .join('|');
+  const followers = voters.filter((voter) => findingOf(voter, wait) === 'follows');
+  const isProven = followers.length > 0;
   const compare = (holder: number, id: number, port: Port): string[] => {
     const [listed, real] = [portsAt(holder, id, port), portsAt(id, id, port)];
-    const followers = voters.filter((voter) => findingOf(voter, wait) === 'follows');
     const working = followers.map(({ sid }) => portsAt(sid, id, port));
     const right = real ?? working.find((ports) => ports !== undefined);
     if (!listed || !right || listed === right || working.includes(listed)) return [];
     const name = port === 'quorumPort' ? 'quorum port' : 'election port';
     const truth = real ? `server ${id} listens on` : 'the members that serve have';
+    const correct = isProven ? 'Correct' : 'Unless a proxy forwards that port, correct';
     return [
-      `Server ${holder} has the ${name} ${listed} in its line server.${id}, but ${truth} ${right}. Correct that line on server ${holder}, and restart it.`,
+      `Server ${holder} has the ${name} ${listed} in its line server.${id}, but ${truth} ${right}. ${correct} that line on server ${holder}, and restart it.`,
     ];
   };
   const leader = leaderId ?? voters.find((voter) => findingOf(voter, wait) === 'leads')?.sid;
   const learners = leader === self.id ? voters.map(({ sid }) => sid) : [self.id];
-  const unlinked = voters.filter((voter) =>
-    ['refused', 'timedOut'].includes(findingOf(voter, wait)),
+  const unlinked = voters.filter(
+    (voter) => isProven && ['refused', 'timedOut'].includes(findingOf(voter, wait)),
   );
   const [text = null] = [
     ...(leader === undefined ? [] : learners.flatMap((id) => compare(id, leader, 'quorumPort'))),
     ...unlinked.flatMap(({ sid }) => compare(self.id, sid, 'electionPort')),
   ];
-  return text;
+  return text === null || isProven ? text : [text, ...states].join(' ');
 }
 
 /** Returns null unless a voter follows a leader from which this member gets no packets. */
