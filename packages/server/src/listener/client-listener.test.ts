@@ -421,7 +421,13 @@ test('the time before a client sends its request does not count as a wait for th
 /** A secure port whose threads have no room until the test gives it. It adds no TLS. */
 async function setUpFullThreads(t: TestContext, maxClientCnxns: number) {
   const accept = (socket: Socket): SocketStream => new SocketStream(socket);
-  const tls = { isDropping: false, hasRoom: false, descriptors: 0, accept };
+  const tls = {
+    started: Promise.resolve(),
+    isDropping: false,
+    hasRoom: false,
+    descriptors: 0,
+    accept,
+  };
   const secure = { host: '127.0.0.1', port: 0 };
   return { tls, ...(await setUp(t, { secure, maxClientCnxns }, undefined, tls)) };
 }

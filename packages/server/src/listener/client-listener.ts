@@ -31,6 +31,8 @@ export type ListenerConfig = ServerConfig['listener'];
 export interface TlsLayer {
   /** Whether new connections to the secure port are to be closed without a handshake. */
   readonly isDropping: boolean;
+  /** Resolves when its threads have started, or have failed to. */
+  readonly started: Promise<void>;
   /** Whether the handshake of a further client would start soon. */
   readonly hasRoom: boolean;
   /** Number of descriptors that it needs besides those of the sockets. */
@@ -93,7 +95,9 @@ export class ClientListener {
       () => tls?.hasRoom ?? true,
       ({ arrival, portKind, acceptedMs }) => this.#open(arrival, portKind, acceptedMs),
     );
-    this.tlsArrivals.onCrowd = pauseOptimizing;
+    // A changed flag of V8 would make the threads start without the code cache of Node's modules.
+    this.tlsArrivals.onCrowd = (isWaiting) =>
+      void tls?.started.then(() => pauseOptimizing(isWaiting));
     const socketFor = (kind: PortKind): ListeningSocket =>
       new ListeningSocket(config, clock, log, {
         onArrival: (arrival) => this.#onArrival(arrival, kind),

@@ -28,7 +28,7 @@ export class ClientTls implements TlsLayer {
   readonly #local: TlsAcceptor;
   /** Whether this thread may keep connections although an I/O thread runs. */
   readonly #prefersLocal: boolean;
-  /** Until the threads have started or failed to, clients wait for them. */
+  readonly #start = Promise.withResolvers<void>();
   #hasStarted = false;
 
   constructor(endpoint: TlsEndpoint, options: ClientTlsOptions) {
@@ -59,6 +59,11 @@ export class ClientTls implements TlsLayer {
     return this.#options.config.dropsTlsWhenNotServing && !this.#options.isServing();
   }
 
+  get started(): Promise<void> {
+    return this.#start.promise;
+  }
+
+  /** False while the threads start. If none runs afterwards, this thread takes all clients. */
   get hasRoom(): boolean {
     const { responsive } = this.threads;
     return responsive.length === 0 ? this.#hasStarted : responsive.some((thread) => thread.hasRoom);
@@ -79,6 +84,7 @@ export class ClientTls implements TlsLayer {
     this.#shareFiles();
     await this.threads.start(threadCountOf(this.#options.config));
     this.#hasStarted = true;
+    this.#start.resolve();
   }
 
   accept(socket: Socket, address: string, received: Buffer): ClientStream {
