@@ -57,6 +57,7 @@ export const slowFiles = [
     'requests/totals',
     'requests/keeper-long-reads',
     'series/subtree-simulation',
+    'storage/adoption-crashes',
     'storage/remedies',
     'cluster/leases',
     'cluster/election-hold',

@@ -168,9 +168,12 @@ for (const losesChains of [false, true]) {
   test(`an older copy of dataLogDir stays outdated after ${event}`, () => {
     const scene = behind(true);
     const { cluster, member } = scene;
-    cluster.start().advance(slowDiskMs);
-    write(cluster, '/d');
-    cluster.crash([member]);
+    for (const path of ['/x', '/y', '/z']) {
+      write(cluster, path);
+      cluster.start().advance(slowDiskMs);
+      write(cluster, `${path}/child`);
+      cluster.crash([member]);
+    }
     const copy = [...member.disk.durableFiles(member.logDirectory)].map(
       ([name, bytes]) => [name, bytes.slice()] as const,
     );
