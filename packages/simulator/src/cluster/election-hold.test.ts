@@ -133,9 +133,10 @@ test('a minority answers nothing, not even pings, and closes each connection in 
   assert.deepEqual([short.isClosed, long.isClosed], [false, false]);
   cluster.advance(20);
   assert.deepEqual([short.isClosed, long.isClosed], [true, false]);
-  assert.equal(cluster.open(near, { timeOut: 4500 }).isClosed, true);
+  const late = cluster.open(near, { timeOut: 4500 });
+  assert.equal(late.isClosed, false, 'a handshake waits for a round');
   cluster.advance(500);
-  assert.equal(long.isClosed, true);
+  assert.deepEqual([long.isClosed, late.isClosed, late.takeSummary()], [true, true, []]);
   assert.deepEqual([short.takeSummary(), long.takeSummary()], [[], []]);
   assert.deepEqual(notKept(near), { timeout: 2 });
 });
