@@ -11,15 +11,17 @@ import { kilobytes, licenses, pageOptions } from './static-files.mjs';
 const folder = join(root, 'packages', 'console');
 
 /**
- * Leaves out uPlot's bars, steps and splines, which the charts do not use. uPlot attaches them to
- * its class, so esbuild would keep them.
+ * Leaves out uPlot's bars, steps and splines, and its helpers for tables and time zones, which the
+ * charts do not use. uPlot attaches them to its class, so esbuild would keep them.
  * @type {import('esbuild').Plugin}
  */
 const linesOnly = {
   name: 'lines-only',
   setup: (builder) =>
     builder.onLoad({ filter: /uPlot\.esm\.js$/ }, ({ path }) => ({
-      contents: readFileSync(path, 'utf8').replace(/\(paths\.(bars|stepped|spline) += \w+\);/g, ''),
+      contents: readFileSync(path, 'utf8')
+        .replace(/\(paths\.(bars|stepped|spline) += \w+\);/g, '')
+        .replace(/uPlot\.(join|tzDate) += \w+;/g, ''),
     })),
 };
 
