@@ -1,8 +1,14 @@
 import assert from 'node:assert/strict';
 import { once } from 'node:events';
+import { writeFileSync } from 'node:fs';
 import { type AddressInfo, createServer, type Socket } from 'node:net';
 import type { TestContext } from 'node:test';
-import { createServer as createTlsServer, type TLSSocket } from 'node:tls';
+import {
+  type ConnectionOptions,
+  connect,
+  createServer as createTlsServer,
+  type TLSSocket,
+} from 'node:tls';
 import { tlsDialerOf } from '@meerkat/client';
 import { errorText, Secret } from '@meerkat/protocol';
 import { Revocation, TlsContext, type TlsSettings } from '@meerkat/security/tls';
@@ -16,12 +22,14 @@ import {
 } from '../../support/security/certificates/parties.ts';
 import { opensslStoreRows } from '../../support/security/certificates/store-rows.ts';
 import { outcomeOf, type SetUp, setUpOf } from '../../support/security/certificates/table.ts';
-import { openssl, TestAuthority } from '../../support/security/pki.ts';
+import { openssl, storePassword, TestAuthority } from '../../support/security/pki.ts';
 import { pki } from '../../support/security/tls-server.ts';
 
 /* The table of certificates against the TLS code alone. The soak adds Java and whole programs. */
 
-function loadContext(setUp: SetUp): Promise<TlsContext> {
+function loadContext(
+  setUp: Pick<SetUp, 'keyStore' | 'keyPassword' | 'trustStore' | 'trustPassword'>,
+): Promise<TlsContext> {
   const store = (location: string, password: string): TlsSettings['keyStore'] => ({
     location,
     password: new Secret(password),
@@ -102,6 +110,56 @@ for (const maxVersion of ['TLSv1.2', 'TLSv1.3'] as const) {
       assert.equal(received, '');
     },
   );
+}
+
+peerTest(
+  'clients with one name each get the fields of their own certificate',
+  ['openssl'],
+  async (t) => {
+    const { authority, server } = pki();
+    const context = await contextOf(server.keyStore(), authority.trustStore());
+    const ends = [new Date('2040-01-01'), new Date('2041-01-01')];
+    const twins = ends.map((notAfter) => authority.issue('twin', { notAfter }));
+    for (const index of [0, 1, 0]) {
+      const { socket } = await shakeHands(t, context, twins[index]?.tls);
+      const { certificate } = await context.verify(socket);
+      assert.equal(certificate?.lifetime?.endMs, ends[index]?.getTime());
+      assert.deepEqual(certificate?.x509.validToDate, ends[index]);
+    }
+  },
+);
+
+peerTest('a server finds a missing issuer in its trust store', ['openssl'], async (t) => {
+  const { authority, server, alice } = pki();
+  const withoutIssuer = `${server.keyPath}.alone.pem`;
+  writeFileSync(withoutIssuer, server.tls.key + server.tls.cert, { mode: 0o600 });
+  const issuerWith = async (trusted: TestAuthority) => {
+    const context = await contextOf(withoutIssuer, trusted.trustStore());
+    const { client } = await shakeHands(t, context, { ...alice.tls, ca: [] });
+    return client.getPeerCertificate(true).issuerCertificate?.subject.CN;
+  };
+  assert.equal(await issuerWith(authority), 'Test CA');
+  assert.equal(await issuerWith(new TestAuthority('Other')), undefined);
+});
+
+function contextOf(keyStore: string, trustStore: string): Promise<TlsContext> {
+  const passwords = { keyPassword: storePassword, trustPassword: storePassword };
+  return loadContext({ keyStore, trustStore, ...passwords });
+}
+
+async function shakeHands(t: TestContext, context: TlsContext, options?: ConnectionOptions) {
+  const server = createServer().listen(0, '127.0.0.1');
+  await once(server, 'listening');
+  const { port } = server.address() as AddressInfo;
+  const client = connect({ ...options, host: '127.0.0.1', port, rejectUnauthorized: false });
+  const [plain] = (await once(server, 'connection')) as [Socket];
+  const socket = context.accept(plain);
+  t.after(() => {
+    for (const end of [client, socket]) end.on('error', () => {}).destroy();
+    server.close();
+  });
+  await Promise.all([once(socket, 'secure'), once(client, 'secureConnect')]);
+  return { client, socket };
 }
 
 peerTest('a client trusts no authority that is marked for clients only', ['openssl'], async (t) => {

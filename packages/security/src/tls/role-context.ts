@@ -4,6 +4,7 @@ import { errorText } from '@meerkat/protocol';
 import { TlsSettingError, type TlsSettings } from './base/tls-settings.ts';
 import { type KeyAndChain, readKeyStore, readTrustStore } from './stores/index.ts';
 import { loadStore, type NamedStore, storesFor } from './stores/store-files.ts';
+import { findPaths, type Path } from './trust/find-path.ts';
 import { Trust } from './trust/trust.ts';
 import { isValidAt, type Role } from './x509/certificate-fields.ts';
 
@@ -32,8 +33,9 @@ export class RoleContext {
     this.chain = [decode(chain[0] ?? ''), ...chain.slice(1).map(decode)];
     this.trusted = trusted.map(decode);
     this.trust = new Trust(this.trusted, `${trustStore.key}.location`);
+    const cert = withIssuer(this.chain, this.trusted).join('');
     try {
-      this.secureContext = this.trust.createContext({ ...protocols, key, cert: chain.join('') });
+      this.secureContext = this.trust.createContext({ ...protocols, key, cert });
     } catch (error) {
       throw new TlsSettingError(
         `${keyStore.key}.location is ${keyStore.location}, which OpenSSL rejects (${errorText(error)}); create a new key and certificate`,
@@ -74,4 +76,14 @@ export async function readRole(settings: TlsSettings, role: Role): Promise<RoleM
     role === 'client' || settings.clientAuth !== 'none' || trustStore.location !== null;
   const trusted = needsTrust ? await loadStore(trustStore, readTrustStore) : [];
   return { key, chain: chain.map(String), trusted: trusted.map(String) };
+}
+
+/**
+ * Returns the chain that OpenSSL sends. It looks for the issuer of a single certificate in the trust
+ * store, and would verify its signature again in each handshake. The choice among several depends
+ * on the time, so it is left to OpenSSL.
+ */
+function withIssuer(chain: Path, trusted: readonly X509Certificate[]): Path {
+  const [path, other] = chain.length === 1 ? findPaths(chain, trusted) : [];
+  return path !== undefined && other === undefined ? path : chain;
 }

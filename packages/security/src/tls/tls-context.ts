@@ -90,8 +90,8 @@ export class TlsContext {
   }
 
   /** Returns the lifetime that ends first in the chain of a client that `verify` has accepted. */
-  lifetimeOf(socket: TLSSocket, { raw }: PeerCertificate): Lifetime | null {
-    return this.#peerLifetimes.firstOf(raw, () => chainOf(socket, true).slice(1));
+  lifetimeOf(socket: TLSSocket, certificate: PeerCertificate): Lifetime | null {
+    return this.#peerLifetimes.firstOf(certificate, () => chainOf(socket, true).slice(1));
   }
 
   /** Returns the arguments for an equal context in another thread, including the private keys. */

@@ -4,6 +4,8 @@ export const tlsLimits = {
   chainLengthMax: 10,
   /** Number of chains whose paths to the trust store are cached. */
   chainsMax: 256,
+  /** Number of certificates of peers whose decoded fields are cached. */
+  certificatesMax: 64,
   /** Number of iterations with which a store derives a key from its password, as in Java. */
   passwordIterationsMax: 5_000_000,
   /** Depth of nested values in a PKCS#12 store. */

@@ -2,8 +2,8 @@
  * Finds the certificates whose expiry matters. A trust store may hold many whose expiry does not.
  */
 import type { X509Certificate } from 'node:crypto';
-import { type Lifetime, lifetimeOf } from '../x509/certificate-fields.ts';
-import { DerError } from '../x509/der.ts';
+import { type Lifetime, readLifetime } from '../x509/certificate-fields.ts';
+import type { PeerCertificate } from '../x509/peer-certificate.ts';
 import { findPaths, type Path } from './find-path.ts';
 
 /** A certificate that a server's peers check. */
@@ -46,8 +46,8 @@ export class PeerLifetimes {
    *
    * @param issuers slow, and only called for a peer with an intermediate authority
    */
-  firstOf(own: Raw, issuers: () => readonly Raw[]): Lifetime | null {
-    let first = this.#trusted.some(({ raw }) => raw.equals(own)) ? null : readLifetime(own);
+  firstOf(own: PeerCertificate, issuers: () => readonly Raw[]): Lifetime | null {
+    let first = this.#trusted.some(({ raw }) => raw.equals(own.raw)) ? null : own.lifetime;
     if (first === null || this.#subjects.has(first.issuer)) return first;
     for (const lifetime of issuers().map(readLifetime)) {
       if (lifetime === null) break;
@@ -59,13 +59,3 @@ export class PeerLifetimes {
 }
 
 type Raw = X509Certificate['raw'];
-
-/** OpenSSL accepts some names and times that are not valid DER. They must not keep a peer out. */
-function readLifetime(raw: Raw): Lifetime | null {
-  try {
-    return lifetimeOf({ raw });
-  } catch (error) {
-    if (error instanceof DerError) return null;
-    throw error;
-  }
-}

@@ -1,8 +1,8 @@
 import type { X509Certificate } from 'node:crypto';
-import { DerValue, Tag } from './der.ts';
+import { DerError, DerValue, Tag } from './der.ts';
 import { commonNamesIn, formatX500Name } from './x500-name.ts';
 
-/* The parts of a certificate that Node does not expose (RFC 5280, 4). All throw `DerError`. */
+/* The parts of a certificate that Node does not expose (RFC 5280, 4). Malformed ones throw `DerError`. */
 
 /** The subject as Java prints it. */
 export function subjectOf(certificate: Encoded): string {
@@ -26,6 +26,16 @@ export function lifetimeOf(certificate: Encoded): Lifetime {
     startMs: period.child(0).timeMs(),
     endMs: period.child(1).timeMs(),
   };
+}
+
+/** OpenSSL accepts some names and times that are not valid DER. They must not keep a peer out. */
+export function readLifetime(raw: Encoded['raw']): Lifetime | null {
+  try {
+    return lifetimeOf({ raw });
+  } catch (error) {
+    if (error instanceof DerError) return null;
+    throw error;
+  }
 }
 
 /** The values of `CN` in the subject. */

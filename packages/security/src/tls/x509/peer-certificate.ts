@@ -1,6 +1,15 @@
 import { X509Certificate } from 'node:crypto';
 import { isIP } from 'node:net';
-import { commonNamesOf, extensionOf, Oid, subjectOf } from './certificate-fields.ts';
+import { cached } from '../base/cached.ts';
+import { tlsLimits } from '../base/limits.ts';
+import {
+  commonNamesOf,
+  extensionOf,
+  type Lifetime,
+  Oid,
+  readLifetime,
+  subjectOf,
+} from './certificate-fields.ts';
 import { type DerValue, Tag } from './der.ts';
 import { matchesHost } from './host-pattern.ts';
 
@@ -8,10 +17,11 @@ import { matchesHost } from './host-pattern.ts';
 export class PeerCertificate {
   /** The subject as Java prints it, which is the id of the scheme `x509`. */
   readonly subject: string;
+  /** See `readLifetime`. */
+  readonly lifetime: Lifetime | null;
   readonly raw: X509Certificate['raw'];
-  readonly #alternativeNames: readonly DerValue[];
+  readonly #fields: Fields;
   readonly #isUnconstrained: () => boolean;
-  #x509: X509Certificate | null = null;
 
   /**
    * @param raw a certificate that OpenSSL has decoded before
@@ -19,16 +29,21 @@ export class PeerCertificate {
    * @throws DerError when the subject or the alternative names are malformed
    */
   constructor(raw: X509Certificate['raw'], isUnconstrained: () => boolean = () => true) {
+    this.#fields = cached(recentFields, raw.toString('latin1'), tlsLimits.certificatesMax, () => ({
+      subject: subjectOf({ raw }),
+      alternativeNames: [...(extensionOf({ raw }, Oid.subjectAltName) ?? [])],
+      lifetime: readLifetime(raw),
+    }));
     this.raw = raw;
     this.#isUnconstrained = isUnconstrained;
-    this.subject = subjectOf({ raw });
-    this.#alternativeNames = [...(extensionOf({ raw }, Oid.subjectAltName) ?? [])];
+    this.subject = this.#fields.subject;
+    this.lifetime = this.#fields.lifetime;
   }
 
   /** Decoded on first use: that is slow in OpenSSL 3, and most clients need only the subject. */
   get x509(): X509Certificate {
-    this.#x509 ??= new X509Certificate(this.raw);
-    return this.#x509;
+    this.#fields.x509 ??= new X509Certificate(this.raw);
+    return this.#fields.x509;
   }
 
   /**
@@ -39,7 +54,7 @@ export class PeerCertificate {
    */
   hasHost(host: string): boolean {
     const encoded = { raw: this.raw };
-    const names = this.#alternativeNames;
+    const names = this.#fields.alternativeNames;
     const dnsNames = names.filter(({ tag }) => tag === Tag.dnsName);
     if (isIP(host) === 0 && dnsNames.length > 0)
       return dnsNames.some(({ content }) => matchesHost(content.toString('latin1'), host));
@@ -59,3 +74,16 @@ export class PeerCertificate {
     return `${this.subject} (${this.x509.subjectAltName ?? 'no alternative names'})`;
   }
 }
+
+interface Fields {
+  readonly subject: string;
+  readonly alternativeNames: readonly DerValue[];
+  readonly lifetime: Lifetime | null;
+  x509?: X509Certificate;
+}
+
+/**
+ * By the bytes of a certificate. The processes of an application share one, and decoding it is up
+ * to a tenth of their handshakes. No result of a check is kept here.
+ */
+const recentFields = new Map<string, Fields>();
