@@ -1,6 +1,6 @@
-import { readSync } from 'node:fs';
 import type { Server, Socket } from 'node:net';
 import { serverLimits } from '../base/limits.ts';
+import { readAtOnce } from './read-at-once.ts';
 import { type StreamHandle, socketOver } from './static-buffer-socket.ts';
 
 /** A connection that has been accepted. It ends with either `open` or `close`. */
@@ -73,8 +73,10 @@ class ArrivedHandle implements Arrival {
     return socketOver(this.#handle);
   }
 
+  /** A reset is one packet instead of two, and a peer that has left waits for neither. */
   close(): void {
-    this.#handle.close();
+    if (this.#hasEnded) this.#handle.reset();
+    else this.#handle.close();
   }
 
   /** Sockets on Windows have no descriptors to read. */
@@ -83,12 +85,13 @@ class ArrivedHandle implements Arrival {
     const room = scratch.length - this.received.length;
     if (fd < 0 || room === 0 || this.#hasEnded) return false;
     try {
-      const count = readSync(fd, scratch, 0, room, null);
-      this.received = Buffer.concat([this.received, scratch.subarray(0, count)]);
+      const count = readAtOnce(fd, scratch, room);
       this.#hasEnded = count === 0;
-      return count > 0;
-    } catch (error) {
-      this.#hasEnded = (error as NodeJS.ErrnoException).code === 'ECONNRESET';
+      if (!count) return false;
+      this.received = Buffer.concat([this.received, scratch.subarray(0, count)]);
+      return true;
+    } catch {
+      this.#hasEnded = true;
       return false;
     }
   }
@@ -103,6 +106,7 @@ interface AcceptedHandle extends StreamHandle {
   readonly fd: number;
   getpeername?(into: { address: string }): number;
   close(): void;
+  reset(): void;
 }
 
 const scratch = Buffer.alloc(serverLimits.arrivals.readBytesMax);

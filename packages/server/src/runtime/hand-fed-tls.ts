@@ -1,8 +1,8 @@
-import { readSync } from 'node:fs';
 import { Socket } from 'node:net';
 import type { Duplex } from 'node:stream';
 import { createSecureContext, TLSSocket } from 'node:tls';
 import { serverLimits } from '../base/limits.ts';
+import { readAtOnce } from './read-at-once.ts';
 import { setReceiver } from './static-buffer-socket.ts';
 
 /** A TLS socket that gets the bytes of its connection from the caller, until `release`. */
@@ -54,12 +54,8 @@ export class HandFedTls implements FedTls {
   read(): Buffer | null {
     const descriptor = handleOf(this.secured)?.fd ?? -1;
     if (descriptor < 0) return Buffer.alloc(0);
-    try {
-      return Buffer.from(scratch.subarray(0, readSync(descriptor, scratch)));
-    } catch (error) {
-      if ((error as NodeJS.ErrnoException).code === 'EAGAIN') return null;
-      throw error;
-    }
+    const count = readAtOnce(descriptor, scratch, scratch.length);
+    return count === null ? null : Buffer.from(scratch.subarray(0, count));
   }
 
   feed(bytes: Buffer): void {

@@ -79,7 +79,9 @@ export class Placement implements TimerListener {
     const engineLoad = this.#takeLoad(engineThread, durationMs);
     this.#scheduleSample();
     clearImmediate(this.#nextMoves);
-    if (this.#loans.size === 0 && engineLoad < rule.engineLoadMin) return rule.onLightLoad?.();
+    const mayLend =
+      engineLoad >= rule.engineLoadMin && network.connections.values().some(isPlainClient);
+    if (this.#loans.size === 0 && !mayLend) return rule.onLightLoad?.();
     const threads = this.#pool.responsive;
     const sample = this.#sample(threads, engineLoad, durationMs);
     const needsDescriptors = listener.descriptorUsage >= serverLimits.ioLentUsageMax;
