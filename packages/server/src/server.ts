@@ -400,7 +400,7 @@ export class Server implements RunningServer {
       isCongested: () => this.#isCongested(),
       hasTlsBacklog: () =>
         this.#listener.tlsArrivals.size + (this.#tls?.handshakeCount ?? 0) >=
-        serverLimits.tlsArrivals.perThreadMax,
+        serverLimits.tlsArrivals.perThread.most,
       takeRequestUnits: () => this.#listener.tlsArrivals.takeRequestUnits(),
       handshakeTimeoutMs: this.#config.listener.handshakeTimeoutMs,
       onClosed: (connection) => this.#listener.onClosed(connection),

@@ -38,8 +38,15 @@ export interface ServerLimits {
   };
   /** See `TlsArrivals`. */
   readonly tlsArrivals: {
-    /** Number of handshakes that may wait for their start in an I/O thread, or on the way to it. */
-    readonly perThreadMax: number;
+    /**
+     * Number of handshakes that may wait for their start in an I/O thread, or on the way to it.
+     * Within the bounds, it is that of the starts in this period and the one before.
+     */
+    readonly perThread: {
+      readonly least: number;
+      readonly most: number;
+      readonly periodMs: number;
+    };
     /** Interval at which the others look for room, and after which one passes anyway, ms. */
     readonly checkMs: number;
     readonly pauseMsMax: number;
@@ -231,6 +238,8 @@ export interface ServerLimits {
   readonly arrivals: {
     /** Time in a turn for taking them from the kernel, whose queue knows no urgency, ms. */
     readonly acceptMs: number;
+    /** Number that a turn may take in any case: a throttled process is paused for most of it. */
+    readonly acceptsMin: number;
     /** Time in a turn for admitting them, ms. */
     readonly admitMs: number;
     /** Number that wait; beyond it, the first one is admitted at once. */
@@ -402,7 +411,7 @@ export const serverLimits: ServerLimits = {
   tlsHandshakeShare: 0.5,
   tlsLate: { afterMs: 500, startsPerLate: 4, shortQueueMax: 128 },
   tlsArrivals: {
-    perThreadMax: 8,
+    perThread: { least: 2, most: 8, periodMs: 100 },
     checkMs: 5,
     pauseMsMax: 200,
     unreadBytesMax: 32 * 1024,
@@ -494,6 +503,7 @@ export const serverLimits: ServerLimits = {
   ticketProblems: { patienceMs: 2000, memoryMs: 120_000 },
   arrivals: {
     acceptMs: 50,
+    acceptsMin: 256,
     admitMs: 10,
     waitingMax: 8192,
     readBytesMax: 4096,

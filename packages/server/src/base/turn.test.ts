@@ -1,5 +1,5 @@
 import assert from 'node:assert/strict';
-import { test } from 'node:test';
+import { type TestContext, test } from 'node:test';
 import { setImmediate as nextPoll } from 'node:timers/promises';
 import { serverLimits } from './limits.ts';
 import { Turn } from './turn.ts';
@@ -27,15 +27,24 @@ test('a turn that has accepted a connection polls again before it ends', async (
   assert.deepEqual(calls, ['end', 'waiting']);
 });
 
-test('a flood of connections does not keep a turn from ending', async (t) => {
+/** Returns the number of connections that a turn takes from a flood. */
+async function acceptFlood(t: TestContext, acceptsPerMs: number) {
   const { turn, calls } = start();
   let polls = 0;
-  t.mock.method(performance, 'now', () => polls);
+  t.mock.method(performance, 'now', () => polls / acceptsPerMs);
   for (; calls.length === 0; polls++) {
     turn.onAccepted(() => false);
     await nextPoll();
   }
-  assert.equal(polls, serverLimits.arrivals.acceptMs + 1);
+  return polls;
+}
+
+test('a flood of connections does not keep a turn from ending', async (t) => {
+  assert.equal(await acceptFlood(t, 20), 20 * serverLimits.arrivals.acceptMs + 1);
+});
+
+test('the pauses of a throttled process do not leave connections in the kernel', async (t) => {
+  assert.equal(await acceptFlood(t, 0.5), serverLimits.arrivals.acceptsMin);
 });
 
 test('each turn admits connections before its end, until none is left', async () => {

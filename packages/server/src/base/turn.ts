@@ -21,6 +21,7 @@ export class Turn {
   #admit: ((durationMs: number) => boolean) | null = null;
   /** Until when this turn polls again. */
   #acceptEndMs = Number.POSITIVE_INFINITY;
+  #acceptCount = 0;
   /** Number of turns in which the replica had work. */
   count = 0;
 
@@ -66,9 +67,11 @@ export class Turn {
   }
 
   #hasTimeToAccept(): boolean {
+    const { acceptMs, acceptsMin } = serverLimits.arrivals;
     const nowMs = performance.now();
-    this.#acceptEndMs = Math.min(this.#acceptEndMs, nowMs + serverLimits.arrivals.acceptMs);
-    return nowMs < this.#acceptEndMs && (this.#isServing() || !this.#hasServed);
+    this.#acceptEndMs = Math.min(this.#acceptEndMs, nowMs + acceptMs);
+    const hasTime = ++this.#acceptCount < acceptsMin || nowMs < this.#acceptEndMs;
+    return hasTime && (this.#isServing() || !this.#hasServed);
   }
 
   readonly #end = (): void => {
@@ -85,6 +88,7 @@ export class Turn {
     this.#hasInput = false;
     this.#runWaiting = null;
     this.#acceptEndMs = Number.POSITIVE_INFINITY;
+    this.#acceptCount = 0;
     if (hasInput || runWaiting !== null) this.count += 1;
     if (hasInput) this.#onTurnEnd();
     runWaiting?.();

@@ -17,6 +17,7 @@ import {
 } from './records.ts';
 import { RemoteStream } from './remote-stream.ts';
 import { Ring } from './ring.ts';
+import { SocketWindow } from './socket-window.ts';
 
 /** One I/O thread, as the engine's thread sees it. When it ends, all its streams are closed. */
 export class IoThread<Types extends ProgramTypes> implements TimerListener {
@@ -32,6 +33,7 @@ export class IoThread<Types extends ProgramTypes> implements TimerListener {
   };
   readonly #link: Link<Command<Types>, Notice<Types['report']>>;
   readonly #streams = new Map<number, RemoteStream>();
+  readonly #window = new SocketWindow();
   readonly #end = new AbortController();
   #worker: Worker | null = null;
   /** Null unless the thread is ready. */
@@ -110,7 +112,9 @@ export class IoThread<Types extends ProgramTypes> implements TimerListener {
   get hasRoom(): boolean {
     const { gauges } = this.#memory;
     const onTheWay = (this.#passedCount - Atomics.load(gauges, Gauge.received)) | 0;
-    return onTheWay + Atomics.load(gauges, Gauge.waiting) < serverLimits.tlsArrivals.perThreadMax;
+    const waiting = onTheWay + Atomics.load(gauges, Gauge.waiting);
+    const nowMs = this.#options.clock.monotonicMs();
+    return waiting < this.#window.sizeAt(nowMs, this.#passedCount - waiting);
   }
 
   /** Moves a socket to the thread. The stream has to be started in the same turn. */
