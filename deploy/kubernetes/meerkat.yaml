@@ -136,7 +136,7 @@ spec:
       annotations:
         meerkat/members: "3"
     spec:
-      terminationGracePeriodSeconds: 330
+      terminationGracePeriodSeconds: 510
       automountServiceAccountToken: false
       enableServiceLinks: false
       securityContext:

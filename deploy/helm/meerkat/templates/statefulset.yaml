@@ -25,7 +25,7 @@ spec:
         {{- toYaml . | nindent 8 }}
         {{- end }}
     spec:
-      terminationGracePeriodSeconds: 330
+      terminationGracePeriodSeconds: 510
       {{- with include "meerkat.serviceAccountName" . }}
       serviceAccountName: {{ quote . }}
       {{- end }}

@@ -522,7 +522,7 @@ export const serverLimits: ServerLimits = {
     windowMs: 1200,
     answerMsMax: 500,
     moveMsMax: 5000,
-    durationMsMax: 120_000,
+    durationMsMax: 300_000,
     stepMs: 50,
   },
   logBufferBytesMax: 4 * 1024 * 1024,
