@@ -28,7 +28,8 @@ import { Locks } from './locks.mjs';
 
 /** @typedef {Awaited<ReturnType<typeof buildTools>>} Tools */
 
-const waitMsMax = 180_000;
+/** Longer than the stop of a member may take. */
+const waitMsMax = 330_000;
 const stalledMsMax = 15_000;
 /** Java's TLS copies each reply that waits to be sent. */
 const javaHeap = '3g';

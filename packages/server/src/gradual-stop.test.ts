@@ -78,6 +78,19 @@ test('members that have room, but are slow to answer, get all clients in time', 
   assert.ok(7000 - closed.length <= serverLimits.gradualStop.lastClientsMax);
 });
 
+test('slow members get no more clients than they answer within an attempt of Java', () => {
+  for (const timeoutMs of [10_000, 18_000, 40_000]) {
+    const { longestMoveMs } = stop(7000, { admitMs: 30, timeoutMs });
+    assert.ok(longestMoveMs < timeoutMs / 4, `${longestMoveMs} of ${timeoutMs} ms`);
+  }
+});
+
+test('clients with long sessions move faster to members that are slow to answer', () => {
+  const tookMsWith = (timeoutMs: number) =>
+    stop(7000, { admitMs: 10, delayMs: 1000, timeoutMs }).tookMs;
+  assert.ok(tookMsWith(18_000) < tookMsWith(10_000) / 2);
+});
+
 test('a member stops if no client moves, and if all would take too long', () => {
   assert.equal(stop(5000, { admitMs: Infinity }).tookMs, moveMsMax);
   assert.equal(stop(50_000, { admitMs: 10 }).tookMs, durationMsMax);
@@ -85,7 +98,7 @@ test('a member stops if no client moves, and if all would take too long', () => 
 
 test('if all members stop, each does so before the leader can expire its short sessions', () => {
   const { tookMs, closed } = stop(5000, { admitMs: Infinity, timeoutMs: 4000 });
-  assert.deepEqual([tookMs, closed.length], [2000, Math.ceil(5000 / 60)]);
+  assert.deepEqual([tookMs, closed.length], [2000, Math.ceil(5000 / 150)]);
 });
 
 test('sessions that end do not count as moves', () => {

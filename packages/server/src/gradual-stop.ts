@@ -22,10 +22,7 @@ export class GradualStop<Client> implements TimerListener {
   #movesMs: number[] = [];
   #lastMoveMs: number;
   readonly #endMs: number;
-  /**
-   * A busy, throttled member is slow to answer even without a queue, and lets handshakes come first
-   * only when they queue. The moves alone would then keep too few under way to finish in time.
-   */
+  /** A throttled member can be slower to answer than `#windowMs` allows, even without a queue. */
   readonly #underWayMin: number;
 
   /** @param clients in the order in which they are to move */
@@ -64,8 +61,20 @@ export class GradualStop<Client> implements TimerListener {
     return Math.min(gradualStop.moveMsMax, Math.min(...timeoutsMs) / 2);
   }
 
+  /**
+   * The time that a move may take on average. Java gives an attempt a third of its timeout, and
+   * the whole queue can gather at one member.
+   */
+  get #windowMs(): number {
+    const { timeoutShare, least, most } = gradualStop.windowMs;
+    const next = this.#served.at(-1);
+    const timeoutMs = next === undefined ? 0 : this.#host.timeoutMsOf(next);
+    return Math.min(Math.max(least, timeoutShare * timeoutMs), most);
+  }
+
   #followMoves(nowMs: number): void {
-    this.#movesMs = this.#movesMs.filter((ms) => ms > nowMs - gradualStop.windowMs);
+    const oldestMs = nowMs - this.#windowMs;
+    this.#movesMs = this.#movesMs.filter((ms) => ms > oldestMs);
     for (const [client, { sinceMs }] of this.#underWay) {
       const hasMoved = this.#host.hasMoved(client);
       if (hasMoved) this.#movesMs.push(nowMs);

@@ -397,7 +397,7 @@ export class Server implements RunningServer {
         onWord: (connection, code, argument) => this.#words.onWord(connection, code, argument),
       },
       refuses: (connection) => this.#blocks.refuses(connection),
-      isCongested: () => this.#isCongested(),
+      isCongested: () => this.#tls?.threads.isCongested === true || this.#placement.isCongested,
       hasTlsBacklog: () =>
         this.#listener.tlsArrivals.size + (this.#tls?.handshakeCount ?? 0) >=
         serverLimits.tlsArrivals.perThread.most,
@@ -407,13 +407,6 @@ export class Server implements RunningServer {
       onHandshakeTimeout: (connection) => this.#listener.onHandshakeTimeout(connection),
       onUnexpectedTls: (connection) => this.#listener.onUnexpectedTls(connection),
     });
-  }
-
-  /** The usual backlog of a thread can take a starved member longer than a new client waits. */
-  #isCongested(): boolean {
-    const threads = this.#tls?.threads;
-    if (this.#listener.tlsArrivals.size > 0 && threads?.isBehind === true) return true;
-    return threads?.isCongested === true || this.#placement.isCongested;
   }
 
   #createClientTls(log: Log): ClientTls | null {

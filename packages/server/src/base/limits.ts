@@ -50,8 +50,6 @@ export interface ServerLimits {
     /** Interval at which the others look for room, and after which one passes anyway, ms. */
     readonly checkMs: number;
     readonly pauseMsMax: number;
-    /** Size of the replies before a thread above which long requests wait meanwhile, bytes. */
-    readonly unreadBytesMax: number;
     /** The wait from which handshakes come before requests, ms. */
     readonly behindMs: number;
     /** Cost units of short requests, and as many of long ones, for each handshake in a crowd. */
@@ -124,6 +122,14 @@ export interface ServerLimits {
   readonly ioBacklogBytesMax: number;
   /** Size above which a reply counts for that, bytes. A crowd always has short ones waiting. */
   readonly ioLongRecordBytes: number;
+  /** See `ReplyPace`. */
+  readonly ioReplyPace: {
+    /** The length of a slow round, and the time after it in which the thread sets the pace, ms. */
+    readonly slowRoundMs: number;
+    readonly durationMs: number;
+    /** Size of the long replies in a round above which further ones wait, bytes. */
+    readonly roundBytesMax: number;
+  };
   /** Time per turn of the engine's thread for the records of one I/O thread, ms. */
   readonly ioSliceMs: number;
   /** Number of records that a thread reads in a slice, however long that takes. */
@@ -273,7 +279,11 @@ export interface ServerLimits {
      */
     readonly underWayShare: { readonly share: number; readonly countMax: number };
     /** As many may as have moved within this time. A client first pauses for up to a second. */
-    readonly windowMs: number;
+    readonly windowMs: {
+      readonly timeoutShare: number;
+      readonly least: number;
+      readonly most: number;
+    };
     /** The wait for the pending writes of a client; for its move, and for any move; for all. */
     readonly answerMsMax: number;
     readonly moveMsMax: number;
@@ -414,7 +424,6 @@ export const serverLimits: ServerLimits = {
     perThread: { least: 2, most: 8, periodMs: 100 },
     checkMs: 5,
     pauseMsMax: 200,
-    unreadBytesMax: 32 * 1024,
     behindMs: 200,
     requestUnitsPerStart: 48,
     startsPerSuccess: 4,
@@ -449,6 +458,7 @@ export const serverLimits: ServerLimits = {
   ioRecordBytesMin: 128,
   ioBacklogBytesMax: 512 * 1024,
   ioLongRecordBytes: 8192,
+  ioReplyPace: { slowRoundMs: 50, durationMs: 1000, roundBytesMax: 32 * 1024 },
   ioSliceMs: 1,
   ioSliceRecordsMin: 256,
   ioReplySliceMs: 10,
@@ -518,8 +528,8 @@ export const serverLimits: ServerLimits = {
   gradualStop: {
     lastClientsMax: 100,
     underWayMin: 32,
-    underWayShare: { share: 1 / 60, countMax: 128 },
-    windowMs: 1200,
+    underWayShare: { share: 1 / 150, countMax: 128 },
+    windowMs: { timeoutShare: 0.12, least: 1200, most: 2500 },
     answerMsMax: 500,
     moveMsMax: 5000,
     durationMsMax: 300_000,

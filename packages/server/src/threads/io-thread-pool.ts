@@ -31,12 +31,6 @@ export class IoThreadPool<Types extends ProgramTypes> {
     return false;
   }
 
-  /** Whether any thread is behind with a few of them. */
-  get isBehind(): boolean {
-    for (const thread of this.#threads) if (thread.isBehind) return true;
-    return false;
-  }
-
   /** Number of open streams. */
   get streamCount(): number {
     return [...this.#threads].reduce((sum, thread) => sum + thread.streamCount, 0);

@@ -16,6 +16,7 @@ import {
   type ThreadData,
 } from './records.ts';
 import { RemoteStream } from './remote-stream.ts';
+import { ReplyPace } from './reply-pace.ts';
 import { Ring } from './ring.ts';
 import { SocketWindow } from './socket-window.ts';
 
@@ -33,6 +34,7 @@ export class IoThread<Types extends ProgramTypes> implements TimerListener {
   };
   readonly #link: Link<Command<Types>, Notice<Types['report']>>;
   readonly #streams = new Map<number, RemoteStream>();
+  readonly #pace: ReplyPace;
   readonly #window = new SocketWindow();
   readonly #end = new AbortController();
   #worker: Worker | null = null;
@@ -59,6 +61,7 @@ export class IoThread<Types extends ProgramTypes> implements TimerListener {
       // The engine sends all replies of a turn in one callback.
       afterBatch: (callback) => process.nextTick(callback),
     });
+    this.#pace = new ReplyPace(this.#link);
     const { signal } = this.#end;
     this.ended = new Promise((resolve) => {
       signal.addEventListener('abort', () => {
@@ -85,12 +88,9 @@ export class IoThread<Types extends ProgramTypes> implements TimerListener {
 
   /** See `Network.isCongested`. A stuck thread must not stop the clients of the others. */
   get isCongested(): boolean {
-    return this.#link.longBacklogBytes > serverLimits.ioBacklogBytesMax && this.isResponsive;
-  }
-
-  /** Whether a new socket, or the answer to a handshake or a ping, would wait behind replies. */
-  get isBehind(): boolean {
-    return this.#link.unreadBytes > serverLimits.tlsArrivals.unreadBytesMax && this.isResponsive;
+    const isAhead = this.#pace.isAhead(this.#options.clock.monotonicMs());
+    const isFull = this.#link.longBacklogBytes > serverLimits.ioBacklogBytesMax;
+    return (isAhead || isFull) && this.isResponsive;
   }
 
   /** Time that its event loop has not been idle so far, ms. */

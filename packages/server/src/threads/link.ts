@@ -11,6 +11,8 @@ import { type RecordReceiver, Ring } from './ring.ts';
 export class Link<Sent, Received> implements RecordReceiver, RecordSender {
   /** Size of the long records that wait for room in the ring, bytes. */
   longBacklogBytes = 0;
+  /** Size of all long records so far, bytes. */
+  longSentBytes = 0;
   readonly #options: LinkOptions<Received>;
   readonly #outgoing: Ring;
   readonly #incoming: Ring;
@@ -47,6 +49,7 @@ export class Link<Sent, Received> implements RecordReceiver, RecordSender {
     end: number = bytes.length,
   ): void {
     if (this.#isClosed) return;
+    this.longSentBytes += longBytes(end);
     let start = 0;
     do {
       const next = Math.min(end, start + this.#outgoing.payloadBytesMax);
