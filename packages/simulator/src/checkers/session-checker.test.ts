@@ -9,7 +9,7 @@ import { TouchedSessions } from './touched-sessions.ts';
  * Checks a session of 4000 ms, with ticks of 2000 ms, that ends at `endMs` while there are no
  * faults.
  */
-function check(answeredMs: readonly number[], endMs: number): void {
+function check(answeredMs: readonly number[], endMs: number, ledSinceMs = 0, firstMs = 4000): void {
   const clock = { monotonicMs: () => endMs };
   const checker = new SessionChecker(
     new ModelHistory(),
@@ -20,10 +20,11 @@ function check(answeredMs: readonly number[], endMs: number): void {
   checker.calmSinceMs = 0;
   const record = new SessionRecord('');
   record.name = '0x1';
-  record.granted(4000, 0);
+  record.granted(firstMs, 0);
+  record.granted(4000, 1);
   checker.watch(record);
   for (const ms of answeredMs) record.answered(ms);
-  checker.onEnded('0x1', 0x100000001, endMs);
+  checker.onEnded('0x1', 0x100000001, endMs, ledSinceMs);
 }
 
 test('a client that is back after its whole timeout can expire before its leader knows: seed 340', () => {
@@ -47,6 +48,12 @@ test('a session does not expire within a timeout of a packet that the leader mus
     /a session does not expire while its client is active/,
   );
   check([100_000], 104_000);
+});
+
+test('only a leader that came after the last request may count the first timeout', () => {
+  check([100_000], 103_100, 100_050, 3000);
+  assert.throws(() => check([100_000], 102_600, 100_050, 3000), /does not expire/);
+  assert.throws(() => check([100_000], 103_100, 99_950, 3000), /does not expire/);
 });
 
 test('a short timeout counts only until the client is connected with a longer one', () => {

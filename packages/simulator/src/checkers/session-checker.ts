@@ -38,8 +38,8 @@ export class SessionChecker {
   readonly #heard: TouchedSessions;
   /** By session and epoch: why an expiry was too early, until it is committed. */
   readonly #earlyExpiries = new Map<string, string>();
-  /** When a leader let a session expire, by session and epoch, until that is committed. */
-  readonly #decidedMs = new Map<string, number>();
+  /** When a leader let a session expire, and since when it had led; by session and epoch. */
+  readonly #decisions = new Map<string, { readonly ms: number; readonly ledSinceMs: number }>();
 
   constructor(
     history: ModelHistory,
@@ -67,7 +67,7 @@ export class SessionChecker {
     const isLocal = this.#history.isLocalAt(this.#history.last, name);
     if (leader.role !== 'leading' && !isLocal) return;
     const nowMs = this.#clock.monotonicMs();
-    this.#decidedMs.set(`${name} ${leader.epoch}`, nowMs);
+    this.#decisions.set(`${name} ${leader.epoch}`, { ms: nowMs, ledSinceMs: leader.roleSinceMs });
     for (const record of this.#records) {
       if (record.name !== name || record.isClosing) continue;
       const heardMs = this.#heard.newestKnownTo(leader, record);
@@ -98,8 +98,8 @@ export class SessionChecker {
       'a session does not expire while its client is active',
       () => hasty ?? '',
     );
-    const decidedMs = this.#decidedMs.get(decision) ?? this.#clock.monotonicMs();
-    this.onEnded(version.session, version.zxid, decidedMs);
+    const { ms = this.#clock.monotonicMs(), ledSinceMs } = this.#decisions.get(decision) ?? {};
+    this.onEnded(version.session, version.zxid, ms, ledSinceMs);
     for (const record of this.#records) {
       if (record.name === version.session) this.#records.delete(record);
     }
@@ -107,17 +107,21 @@ export class SessionChecker {
 
   /**
    * Checks a session that ends at `nowMs`, on the clock that times client activity.
+   * @param ledSinceMs of the leader that has decided it
    * @throws Violation when there are no faults, and its client was active in time and did not close
    *   it
    */
-  onEnded(session: string, zxid: number, nowMs: number): void {
+  onEnded(session: string, zxid: number, nowMs: number, ledSinceMs = 0): void {
     for (const record of this.#records) {
       if (record.name !== session || record.isClosing) continue;
       const heardMs = record.newestAnswered(nowMs - knownWithinTicks * this.#tickTimeMs);
       // Followers report twice per tick. Reports from before the faults ended may have been lost.
       if (heardMs < this.calmSinceMs + 2 * this.#tickTimeMs) continue;
+      // A leader that came later knows only the timeout with which the session was created.
+      const firstMs = heardMs < ledSinceMs ? record.firstTimeoutMs : Infinity;
+      const timeoutMs = Math.min(firstMs, record.shortestTimeoutSince(heardMs));
       demand(
-        nowMs - heardMs >= patienceOf(record.shortestTimeoutSince(heardMs)),
+        nowMs - heardMs >= patienceOf(timeoutMs),
         'a session does not expire while its client is active',
         () => {
           return `${record.name} ends at ${formatZxid(zxid)}, ${nowMs - heardMs} ms after its last activity, of ${record.timeoutMs}`;

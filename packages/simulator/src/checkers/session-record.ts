@@ -65,6 +65,11 @@ export class SessionRecord {
     return Math.min(...this.#grants.slice(first).map(({ timeoutMs }) => timeoutMs));
   }
 
+  /** The timeout with which the session was created. */
+  get firstTimeoutMs(): number {
+    return this.#grants[0]?.timeoutMs ?? Infinity;
+  }
+
   /** Records the reply to a packet sent at `sentMs`. */
   answered(sentMs: number): void {
     this.#answeredMs.push(sentMs);

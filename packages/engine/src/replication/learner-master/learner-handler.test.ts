@@ -160,6 +160,20 @@ test('a learner reads too slowly when more than the limit waits for it', () => {
   assert.equal(link.flush(), false);
 });
 
+test('the lead of a snapshot does not make a learner too slow for a small limit', () => {
+  const network = new Network();
+  const link = linkOf(network, {}, 100);
+  const writeNext = (writer: JuteWriter) => {
+    writer.writeBytes(new Uint8Array(600), 0, 600);
+    network.unsent += 600;
+    return true;
+  };
+  link.startStream({ writeNext, close: () => {} });
+  assert.deepEqual([link.flush(), network.unsent], [true, 1200]);
+  link.outbox.writeBytes(new Uint8Array(2000), 0, 2000);
+  assert.equal(link.flush(), false, 'packets that pile up behind it still do');
+});
+
 test('packets that wait for a snapshot count towards the limit', () => {
   const network = new Network();
   const bound = 1024 * 1024 + 500;

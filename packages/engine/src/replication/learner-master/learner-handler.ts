@@ -422,7 +422,9 @@ export class LearnerHandler implements PacketReceiver {
     // More writes queue up behind a larger snapshot. With a fixed limit, a learner of a large and
     // busy tree would start again forever.
     const extraBytes = this.isCatchingUp ? this.#outbox.streamedBytes / 2 : 0;
-    const bytesMax = this.#master.buffers.unsentBytesMax + Math.min(extraBytes, catchUpBytesMax);
+    const { unsentBytesMax } = this.#master.buffers;
+    const baseBytes = Math.max(unsentBytesMax, this.#outbox.streamUnsentBytesMax);
+    const bytesMax = baseBytes + Math.min(extraBytes, catchUpBytesMax);
     return unsentBytes <= Math.min(bytesMax, memoryBytesMax);
   }
 

@@ -69,6 +69,11 @@ export class LearnerOutbox {
     return this.#streamedBytes;
   }
 
+  /** The most that a stream itself leaves unsent: its lead, and a piece with a large znode. */
+  get streamUnsentBytesMax(): number {
+    return this.#streamedBytes === 0 ? 0 : 3 * this.#streamAheadBytes;
+  }
+
   get unsentBytes(): number {
     const queuedBytes = this.#queuedPiecesBytes + (this.#queuedPackets?.length ?? 0);
     return this.#peers.unsentBytes(this.#stream) + queuedBytes;
