@@ -579,8 +579,8 @@ export const crowdLimits = {
   crowdMsMax: 4000,
   /** The gap after which a crowd is a new one. Its waves are a third of a timeout apart. */
   gapMsMax: 15_000,
-  /** The duration of a crowd from which kazoo's pauses have grown, and the longest of these. */
-  longMs: 60_000,
+  /** kazoo's pauses: they outlast a timeout after a crowd of this length, and grow with the rest. */
+  pause: { afterMs: 30_000, growth: 2, msMax: 60_000 },
   /** The longest time that a silent session lives beyond its timeout. */
   graceMsMax: 120_000,
 } as const;

@@ -36,9 +36,10 @@ test('a silent session gets its timeout from the end of a crowd that has waited'
   assert.equal(endMs, 30_000 + timeoutMs + tickMs);
 });
 
-test('after a crowd of over a minute, a silent session has the whole grace', () => {
+test('after a long crowd, a silent session also gets the pause that kazoo has reached', () => {
   const endMsAfter = (untilMs: number) => expiryMs({ everyMs: 200, waitedMs: 1000, untilMs });
-  assert.equal(endMsAfter(58_000), 58_000 + timeoutMs + tickMs);
+  assert.ok(endMsAfter(50_000) >= 50_000 + 35_000 + timeoutMs);
+  assert.ok(endMsAfter(50_000) <= 50_000 + 40_000 + timeoutMs + tickMs);
   assert.equal(endMsAfter(64_000), crowdLimits.graceMsMax + timeoutMs + tickMs);
 });
 

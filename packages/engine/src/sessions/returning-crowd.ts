@@ -42,7 +42,8 @@ export class ReturningCrowd {
   #see(nowMs: number): void {
     if (nowMs - this.seenMs > crowdLimits.gapMsMax) this.#sinceMs = nowMs;
     this.seenMs = nowMs;
-    const isLong = nowMs - this.#sinceMs >= crowdLimits.longMs;
-    this.untilMs = Math.max(this.untilMs, nowMs + (isLong ? crowdLimits.longMs : 0));
+    const { afterMs, growth, msMax } = crowdLimits.pause;
+    const pauseMs = Math.min(growth * Math.max(0, nowMs - this.#sinceMs - afterMs), msMax);
+    this.untilMs = Math.max(this.untilMs, nowMs + pauseMs);
   }
 }
