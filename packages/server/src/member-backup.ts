@@ -86,8 +86,12 @@ export class MemberBackup implements TimerListener {
   /** The lines of `mntr`. */
   figures(): Iterable<[string, number]> {
     const { words, clock } = this.#parts;
-    const uptimeMs = clock.monotonicMs() - this.#watchedSinceMs;
-    return backupFigures(this.#files, words.config.backup, { nowMs: clock.wallMs(), uptimeMs });
+    const times = { nowMs: clock.wallMs(), uptimeMs: this.#uptimeMs };
+    return backupFigures(this.#files, words.config.backup, times);
+  }
+
+  get #uptimeMs(): number {
+    return this.#parts.clock.monotonicMs() - this.#watchedSinceMs;
   }
 
   /** The end of the backup; 0 while it is unknown, and null without a continuous backup. */
@@ -98,7 +102,7 @@ export class MemberBackup implements TimerListener {
 
   /** See `WordContext.notes`. */
   notes(): Iterable<[string, number | string]> {
-    return backupNotes(this.#files.status);
+    return backupNotes(this.#files.status, this.#parts.clock.wallMs() - this.#uptimeMs);
   }
 
   /** The answer to `backupQuestion`. The `backup.id` of a copy permits nothing. */

@@ -38,8 +38,15 @@ export function* backupFigures(
   yield ['meerkat_backup_drill_overdue', Number(isOverdue)];
 }
 
-/** Yields the findings of the archiver that are no metrics. */
-export function* backupNotes(status: BackupFiles['status']): Generator<[string, number | string]> {
+/**
+ * Yields the findings of the archiver that are no metrics.
+ *
+ * @param startedMs the wall time of the server's start. The store may have been repaired for it
+ */
+export function* backupNotes(
+  status: BackupFiles['status'],
+  startedMs: number,
+): Generator<[string, number | string]> {
   // Removes the znode's path from the problem, because the status needs no permission to read.
   const problem = status?.problem?.replace(
     /(?<=has created ).*(?= with the transaction)/s,
@@ -47,7 +54,8 @@ export function* backupNotes(status: BackupFiles['status']): Generator<[string, 
   );
   if (problem) yield ['meerkat_backup_problem', problem];
   if (status?.drill?.problem) yield ['meerkat_backup_drill_problem', status.drill.problem];
-  if (status?.state === 'spooling') yield ['meerkat_backup_store_down', 1];
+  if (status?.state === 'spooling' && status.updatedMs >= startedMs)
+    yield ['meerkat_backup_store_down', 1];
   if (status?.isSpoolFull) yield ['meerkat_backup_spool_full', 1];
   if (status?.isOnDataDisk) yield ['meerkat_backup_on_data_disk', 1];
 }

@@ -29,7 +29,7 @@ function backupOf(...members: Facts[]) {
         status: (status ?? null) as BackupStatus | null,
       };
       const figures = backupFigures(files, { ...defaultBackupConfig, store }, { nowMs, uptimeMs });
-      const context = { notes: () => [...figures, ...backupNotes(files.status)] };
+      const context = { notes: () => [...figures, ...backupNotes(files.status, nowMs - uptimeMs)] };
       const name = `zk${index + 1}`;
       return {
         name,
@@ -167,4 +167,9 @@ test('a store that is down is a warning at once, also right after the start', ()
   const waiting = young({ state: 'waiting', problem: 'The server does not serve.' });
   assert.deepEqual(backupOf(waiting, waiting)?.failing, []);
   assert.equal(backupOf(down, young({}), young({}))?.level, 'ok');
+});
+
+test('a store that was down before a restart does not count as down after it', () => {
+  const restarted = { ...archived(9000, { state: 'spooling', problem: 'ENOENT' }), uptimeMs: 2000 };
+  assert.deepEqual(backupOf(restarted, restarted)?.failing, []);
 });

@@ -60,7 +60,7 @@ function archiverState({ status, isSupervised }: BackupState, nowMs: number): Fi
   const start = isSupervised
     ? "The server runs it for backup.store: restart the server if the key is new. Otherwise read the server's log, and check whether the store hangs."
     : 'Set backup.store in zoo.cfg and restart the member, or start `meerkat backup run <zoo.cfg>`. To end the backup, remove backup.id from dataDir.';
-  if (status === null) return warning('the archiver has never run', start);
+  if (status === null) return warning('the archiver has written no status', start);
   const { state, problem, updatedMs, completeMs, spoolBytes, isSpoolFull } = status;
   const ageMs = Math.max(0, nowMs - (completeMs ?? updatedMs));
   const limitMs = ageLimitMs(status.intervalMs);

@@ -239,7 +239,7 @@ test("the remedies for a backup name the key, and a failed drill's reason", () =
     JSON.stringify(checkBackup(backup, 0));
   const joined = { store: '/store', keyFile: null, status: null, ranges: [] };
   assert.match(text(null), /meerkat backup enable.* add backup.store=/);
-  assert.match(text(joined), /never run.*Set backup.store.*backup run/);
+  assert.match(text(joined), /written no status.*Set backup.store.*backup run/);
   assert.doesNotMatch(text({ ...joined, isSupervised: true }), /backup run/);
   const status = { drill: { line: 1, endedMs: 0, problem: 'Damage.' } } as BackupStatus;
   assert.match(
