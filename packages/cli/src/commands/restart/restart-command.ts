@@ -23,7 +23,7 @@ export function restartCommand(): Command {
       '--force',
       "in spite of another member's permit or an expired certificate, or as the last observer",
     )
-    .addOption(waitOption('time limit of each wait'))
+    .addOption(waitOption('time limit of each wait', 1200))
     .option('--client-configuration <file>', 'identity; default: client.properties beside zoo.cfg')
     .addHelpText('after', help)
     .action(lazyAction(async () => (await import('./run-restart.ts')).runRestart));

@@ -42,7 +42,7 @@ export function setUpCommand(): Command {
       "restart in spite of another member's permit or an expired certificate, or as the last observer",
     )
     .option('--no-start', 'neither enable the service, nor start it if it is stopped')
-    .addOption(waitOption('time limit of each wait'))
+    .addOption(waitOption('time limit of each wait', 1200))
     .addHelpText('after', help)
     .action(lazyAction(async () => (await import('./run-set-up.ts')).runSetUp));
   return withChangeOptions(command);
