@@ -40,7 +40,7 @@ export interface ServerLimits {
   readonly tlsArrivals: {
     /**
      * Number of handshakes that may wait for their start in an I/O thread, or on the way to it.
-     * Within the bounds, it is that of the starts in this period and the one before.
+     * Within the bounds, it follows the starts in this period and the one before.
      */
     readonly perThread: {
       readonly least: number;
@@ -244,8 +244,8 @@ export interface ServerLimits {
   readonly arrivals: {
     /** Time in a turn for taking them from the kernel, whose queue knows no urgency, ms. */
     readonly acceptMs: number;
-    /** Number that a turn may take in any case: a throttled process is paused for most of it. */
-    readonly acceptsMin: number;
+    /** A turn takes so many even in this longer time, most of which a throttled process is paused. */
+    readonly throttled: { readonly count: number; readonly ms: number };
     /** Time in a turn for admitting them, ms. */
     readonly admitMs: number;
     /** Number that wait; beyond it, the first one is admitted at once. */
@@ -513,7 +513,7 @@ export const serverLimits: ServerLimits = {
   ticketProblems: { patienceMs: 2000, memoryMs: 120_000 },
   arrivals: {
     acceptMs: 50,
-    acceptsMin: 256,
+    throttled: { count: 256, ms: 500 },
     admitMs: 10,
     waitingMax: 8192,
     readBytesMax: 4096,

@@ -44,7 +44,11 @@ test('a flood of connections does not keep a turn from ending', async (t) => {
 });
 
 test('the pauses of a throttled process do not leave connections in the kernel', async (t) => {
-  assert.equal(await acceptFlood(t, 0.5), serverLimits.arrivals.acceptsMin);
+  assert.equal(await acceptFlood(t, 1), serverLimits.arrivals.throttled.count);
+});
+
+test('slow polls end the accepts of a turn in time for the other members', async (t) => {
+  assert.equal(await acceptFlood(t, 0.1), serverLimits.arrivals.throttled.ms / 10 + 1);
 });
 
 test('each turn admits connections before its end, until none is left', async () => {

@@ -19,8 +19,8 @@ export class Turn {
   #hasAccepted = false;
   #hasServed = false;
   #admit: ((durationMs: number) => boolean) | null = null;
-  /** Until when this turn polls again. */
-  #acceptEndMs = Number.POSITIVE_INFINITY;
+  /** The time of the first accept in this turn, and their number. */
+  #acceptStartMs = 0;
   #acceptCount = 0;
   /** Number of turns in which the replica had work. */
   count = 0;
@@ -67,10 +67,11 @@ export class Turn {
   }
 
   #hasTimeToAccept(): boolean {
-    const { acceptMs, acceptsMin } = serverLimits.arrivals;
+    const { acceptMs, throttled } = serverLimits.arrivals;
     const nowMs = performance.now();
-    this.#acceptEndMs = Math.min(this.#acceptEndMs, nowMs + acceptMs);
-    const hasTime = ++this.#acceptCount < acceptsMin || nowMs < this.#acceptEndMs;
+    if (++this.#acceptCount === 1) this.#acceptStartMs = nowMs;
+    const limitMs = this.#acceptCount < throttled.count ? throttled.ms : acceptMs;
+    const hasTime = nowMs - this.#acceptStartMs < limitMs;
     return hasTime && (this.#isServing() || !this.#hasServed);
   }
 
@@ -87,7 +88,6 @@ export class Turn {
     const runWaiting = this.#runWaiting;
     this.#hasInput = false;
     this.#runWaiting = null;
-    this.#acceptEndMs = Number.POSITIVE_INFINITY;
     this.#acceptCount = 0;
     if (hasInput || runWaiting !== null) this.count += 1;
     if (hasInput) this.#onTurnEnd();

@@ -8,14 +8,15 @@ import { readSync } from 'node:fs';
  */
 export function readAtOnce(descriptor: number, into: Uint8Array, length: number): number | null {
   // Node reports an empty socket with an error, whose stack trace costs more than the system call.
+  // An assignment would throw under `--frozen-intrinsics`.
   const { stackTraceLimit } = Error;
-  Error.stackTraceLimit = 0;
+  Reflect.set(Error, 'stackTraceLimit', 0);
   try {
     return readSync(descriptor, into, 0, length, null);
   } catch (error) {
     if ((error as NodeJS.ErrnoException).code === 'EAGAIN') return null;
     throw error;
   } finally {
-    Error.stackTraceLimit = stackTraceLimit;
+    Reflect.set(Error, 'stackTraceLimit', stackTraceLimit);
   }
 }

@@ -69,7 +69,7 @@ export class LearnerOutbox {
     return this.#streamedBytes;
   }
 
-  /** The most that a stream itself leaves unsent: its lead, and a piece with a large znode. */
+  /** The most that a stream itself leaves unsent: its lead, and a piece with a znode of 1 MB. */
   get streamUnsentBytesMax(): number {
     return this.#streamedBytes === 0 ? 0 : 3 * this.#streamAheadBytes;
   }

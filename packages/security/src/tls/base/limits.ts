@@ -4,8 +4,9 @@ export const tlsLimits = {
   chainLengthMax: 10,
   /** Number of chains whose paths to the trust store are cached. */
   chainsMax: 256,
-  /** Number of certificates of peers whose decoded fields are cached. */
+  /** Number of certificates of peers whose decoded fields are cached, and the size of each, bytes. */
   certificatesMax: 64,
+  cachedCertificateBytesMax: 4096,
   /** Number of iterations with which a store derives a key from its password, as in Java. */
   passwordIterationsMax: 5_000_000,
   /** Depth of nested values in a PKCS#12 store. */

@@ -29,11 +29,7 @@ export class PeerCertificate {
    * @throws DerError when the subject or the alternative names are malformed
    */
   constructor(raw: X509Certificate['raw'], isUnconstrained: () => boolean = () => true) {
-    this.#fields = cached(recentFields, raw.toString('latin1'), tlsLimits.certificatesMax, () => ({
-      subject: subjectOf({ raw }),
-      alternativeNames: [...(extensionOf({ raw }, Oid.subjectAltName) ?? [])],
-      lifetime: readLifetime(raw),
-    }));
+    this.#fields = fieldsOf(raw);
     this.raw = raw;
     this.#isUnconstrained = isUnconstrained;
     this.subject = this.#fields.subject;
@@ -87,3 +83,14 @@ interface Fields {
  * to a tenth of their handshakes. No result of a check is kept here.
  */
 const recentFields = new Map<string, Fields>();
+
+function fieldsOf(raw: X509Certificate['raw']): Fields {
+  const decode = (): Fields => ({
+    subject: subjectOf({ raw }),
+    alternativeNames: [...(extensionOf({ raw }, Oid.subjectAltName) ?? [])],
+    lifetime: readLifetime(raw),
+  });
+  // Peers that will be refused get here too, and a certificate can have thousands of names.
+  if (raw.length > tlsLimits.cachedCertificateBytesMax) return decode();
+  return cached(recentFields, raw.toString('latin1'), tlsLimits.certificatesMax, decode);
+}
