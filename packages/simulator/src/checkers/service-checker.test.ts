@@ -38,6 +38,18 @@ test('a member that needs a snapshot serves when its disk is no longer full', ()
   ensemble.finish();
 });
 
+test('a member that stays out is excused only if ten syncs outlast initLimit', () => {
+  const stayOut = (syncMs: number) => {
+    const ensemble = quietEnsemble();
+    const [follower] = ensemble.followers;
+    follower.syncMs = syncMs;
+    Object.defineProperty(follower, 'isServing', { value: false });
+    ensemble.advance(35 * ensemble.tickTimeMs);
+  };
+  stayOut(501);
+  assert.throws(() => stayOut(500), /a member that reaches a quorum serves/);
+});
+
 test('a member that stays out of a healthy ensemble is a violation', () => {
   const ensemble = quietEnsemble();
   const [follower] = ensemble.followers;

@@ -12,13 +12,15 @@ import type { Configurations } from './configurations.ts';
  * members.
  *
  * The promise assumes one configuration, and links that either work or are cut. It is not for a
- * member whose disk is damaged or full. `--liveness` checks partial and permanent faults.
+ * member whose disk is damaged, full, or too slow for `initLimit`. `--liveness` checks partial and
+ * permanent faults.
  */
 export class ServiceChecker {
   readonly #members: readonly EnsembleMember[];
   readonly #configurations: Configurations;
   readonly #fabric: PeerFabric;
   readonly #patienceMs: number;
+  readonly #syncMsMax: number;
   /** When each member was last seen serving. */
   readonly #servedMs = new Map<EnsembleMember, number>();
   #state: readonly number[] = [];
@@ -36,6 +38,7 @@ export class ServiceChecker {
     const { initLimitTicks, syncLimitTicks } = patientLimitsOf(settings);
     // An election and a synchronisation may fail, each after its limits. The next ones succeed.
     this.#patienceMs = 2 * (initLimitTicks + syncLimitTicks) * settings.tickTimeMs;
+    this.#syncMsMax = (initLimitTicks * settings.tickTimeMs) / syncsToJoin;
   }
 
   /**
@@ -65,6 +68,7 @@ export class ServiceChecker {
       if (!this.#configurations.has(member.id) || !this.#isInEachList(member)) continue;
       // A member cannot take a snapshot from its leader while its disk is full.
       if (member.diskFault === fullDisk) continue;
+      if (member.syncMs > this.#syncMsMax) continue;
       const group = this.#groupOf(member);
       demand(
         group === null || !this.#canWork(group),
@@ -155,3 +159,6 @@ export class ServiceChecker {
     return !this.#fabric.reaches(a, b) && !this.#fabric.reaches(b, a);
   }
 }
+
+/** The syncs of a learner within `initLimit`: its log, a snapshot, the chain and its epoch. */
+const syncsToJoin = 10;
