@@ -390,6 +390,25 @@ export class EnsembleSimulation extends EnsembleWorld implements OracleHost, Aim
     });
   }
 
+  /** After an election, a member that runs ZooKeeper waits for the rest of a change. */
+  #untilPasswordsHaveChanged(): void {
+    const waits = ({ id, runsJava, isServing }: EnsembleMember): boolean =>
+      runsJava && !isServing && this.configurations.has(id);
+    const isChanging = (): boolean =>
+      this.leader?.replica?.state.passwords.state.isChanging === true;
+    if (!this.members.some(waits) || !isChanging()) return;
+    if (!this.allowances.allow('new-session-password')) return;
+    const timeoutsMs = this.members.map(({ config }) => config.maxSessionTimeoutMs);
+    const withinMs = Math.max(...timeoutsMs) + 2 * this.tickTimeMs;
+    this.runUntil(
+      () => !isChanging(),
+      withinMs,
+      'a change of the passwords ends',
+      () => '',
+    );
+    this.runFor(this.tickTimeMs);
+  }
+
   /** Stops new requests and drains the network. All members must then have the same state. */
   #settle(): void {
     this.runFor(10 * this.tickTimeMs);
@@ -400,6 +419,7 @@ export class EnsembleSimulation extends EnsembleWorld implements OracleHost, Aim
     // A purge must work with all files that the faults have left.
     for (const member of this.members) purgeFiles(member, 3, (text) => this.logEvent(text));
     this.runFor(5 * this.tickTimeMs);
+    this.#untilPasswordsHaveChanged();
     // The leader still deletes unused znodes. The simulation ends when all members have everything.
     for (let count = -1; count !== this.agreed.length; this.runFor(this.tickTimeMs)) {
       count = this.agreed.length;
