@@ -79,9 +79,9 @@ export async function readRole(settings: TlsSettings, role: Role): Promise<RoleM
 }
 
 /**
- * Returns the chain that OpenSSL sends. It looks for the issuer of a single certificate in the trust
- * store, and would verify its signature again in each handshake. The choice among several depends
- * on the time, so it is left to OpenSSL.
+ * Returns the chain that OpenSSL sends. It looks for the issuer of a single certificate in the
+ * trust store, and would verify its signature again in each handshake. The choice among several
+ * depends on the time, so it is left to OpenSSL.
  */
 function withIssuer(chain: Path, trusted: readonly X509Certificate[]): Path {
   const [path, other] = chain.length === 1 ? findPaths(chain, trusted) : [];

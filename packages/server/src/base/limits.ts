@@ -244,7 +244,7 @@ export interface ServerLimits {
   readonly arrivals: {
     /** Time in a turn for taking them from the kernel, whose queue knows no urgency, ms. */
     readonly acceptMs: number;
-    /** A turn takes so many even in this longer time, most of which a throttled process is paused. */
+    /** A turn may take so many in this longer time, because a throttled process is paused. */
     readonly throttled: { readonly count: number; readonly ms: number };
     /** Time in a turn for admitting them, ms. */
     readonly admitMs: number;

@@ -11,11 +11,11 @@ function start(progress = 0) {
   pace.isAhead(0);
   return {
     pace,
-    send(bytes: number, isLong = true) {
+    send: (bytes: number, isLong = true) => {
       link.unreadBytes += bytes;
       if (isLong) link.longSentBytes += bytes;
     },
-    read(bytes = link.unreadBytes) {
+    read: (bytes = link.unreadBytes) => {
       link.progress = (link.progress + bytes) | 0;
       link.unreadBytes -= bytes;
     },

@@ -17,7 +17,7 @@ import type { TouchedSessions } from './touched-sessions.ts';
  *   leader must know of. Members report at the next PING, at most half a tick later, and observers
  *   behind a follower at most a tick later. The packets need at most a fifth of a tick.
  *
- * Until a new leader has heard of a client, it counts the timeout with which the session was created.
+ * Until a new leader has heard of a client, it counts the first timeout of the session.
  *
  * A member may not let a local session expire within a session timeout of a packet that has arrived
  * there.

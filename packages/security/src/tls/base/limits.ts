@@ -4,7 +4,7 @@ export const tlsLimits = {
   chainLengthMax: 10,
   /** Number of chains whose paths to the trust store are cached. */
   chainsMax: 256,
-  /** Number of certificates of peers whose decoded fields are cached, and the size of each, bytes. */
+  /** Number of certificates of peers whose fields are cached, and the size of each, bytes. */
   certificatesMax: 64,
   cachedCertificateBytesMax: 4096,
   /** Number of iterations with which a store derives a key from its password, as in Java. */

@@ -2,7 +2,7 @@ import type { X509Certificate } from 'node:crypto';
 import { DerError, DerValue, Tag } from './der.ts';
 import { commonNamesIn, formatX500Name } from './x500-name.ts';
 
-/* The parts of a certificate that Node does not expose (RFC 5280, 4). Malformed ones throw `DerError`. */
+/* The parts of a certificate that Node does not expose (RFC 5280, 4). Most throw `DerError`. */
 
 /** The subject as Java prints it. */
 export function subjectOf(certificate: Encoded): string {
