@@ -270,7 +270,7 @@ export const ensembleKeys: readonly ConfigurationKey[] = [
     'observerMaster.sizeLimit',
     orDefault(decodedInteger({ min: 0, unit: 'bytes' })),
     '33554432',
-    'maximum amount of data that waits for one observer; beyond it, the observer is disconnected and synchronises again',
+    'maximum amount of data that waits for one observer, and at least 3 MB while it synchronises; beyond it, the observer is disconnected and synchronises again',
     'ensemble.observerMasterBytesMax',
   ),
   ...ignored('the server connects to addresses without probing them', {
