@@ -19,7 +19,6 @@ export class SocketWindow {
       this.#current = startCount;
       this.#periodEndMs = nowMs + periodMs;
     }
-    // One more lets the window grow when a slow engine asks only once in a period.
-    return Math.min(Math.max(least, ((startCount - this.#previous) | 0) + 1), most);
+    return Math.min(Math.max(least, (startCount - this.#previous) | 0), most);
   }
 }
