@@ -1,5 +1,6 @@
 import assert from 'node:assert/strict';
 import { join } from 'node:path';
+import { until } from '../../harness/until.ts';
 import {
   clusterTest,
   evaluate,
@@ -20,6 +21,11 @@ clusterTest(
     let former = '';
     const srvr = (pod: string) =>
       machine.run(`kubectl exec ${pod} -- bash -c 'echo srvr | nc localhost 2181'`);
+    const findLeader = async () => {
+      for (const pod of ['zookeeper-0', 'zookeeper-1', 'zookeeper-2'])
+        if (/Mode: leader/.test(await srvr(pod))) return pod;
+      return undefined;
+    };
 
     await inTurn(t, {
       'ZooKeeper serves': async () => {
@@ -31,9 +37,8 @@ clusterTest(
 
       'the chart starts on a copy of its files': async () => {
         await machine.run(guide(heading, 1));
-        let leader = '';
-        for (const pod of ['zookeeper-0', 'zookeeper-1', 'zookeeper-2'])
-          if (/Mode: leader/.test(await srvr(pod))) leader = pod;
+        // The start of three more pods can starve the emulated Java servers into an election.
+        const leader = await until('ZooKeeper has a leader', findLeader, { deadlineMs: 180_000 });
         await machine.run(guide(heading, 2).replace('zookeeper-0', leader));
         await machine.run(guide('Restore the backup', 3));
         const hosts = await serviceAddress(machine, 'meerkat');
