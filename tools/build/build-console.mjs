@@ -11,8 +11,8 @@ import { kilobytes, licenses, pageOptions } from './static-files.mjs';
 const folder = join(root, 'packages', 'console');
 
 /**
- * Leaves out uPlot's bars, steps and splines, and its helpers for tables and time zones, which the
- * charts do not use. uPlot attaches them to its class, so esbuild would keep them.
+ * Leaves out uPlot's bars, steps, splines and legend, and its helpers for tables and time zones,
+ * which the charts do not use. esbuild cannot tell that.
  * @type {import('esbuild').Plugin}
  */
 const linesOnly = {
@@ -21,6 +21,7 @@ const linesOnly = {
     builder.onLoad({ filter: /uPlot\.esm\.js$/ }, ({ path }) => ({
       contents: readFileSync(path, 'utf8')
         .replace(/\(paths\.(bars|stepped|spline) += \w+\);/g, '')
+        .replaceAll('if (showLegend', 'if (false')
         .replace(/uPlot\.(join|tzDate) += \w+;/g, ''),
     })),
 };

@@ -1,4 +1,4 @@
-import { decodeUtf8, toHex } from '@meerkat/protocol';
+import { toHex } from '@meerkat/protocol';
 import { apiLimits } from '../base/limits.ts';
 
 /**
@@ -36,8 +36,11 @@ function valueJson(reader: FieldReader, wireType: number, depth: number): string
   return bytes && `"0x${toHex(Uint8Array.from(bytes).reverse())}"`;
 }
 
+/** Turns malformed bytes into U+FFFD, by which `isText` knows them. */
+export const lenientUtf8: TextDecoder = new TextDecoder('utf-8', { ignoreBOM: true });
+
 function delimitedJson(bytes: Uint8Array, depth: number): string {
-  const text = decodeUtf8(bytes, 0, bytes.length);
+  const text = lenientUtf8.decode(bytes);
   if (!/[\p{Cc}\uFFFD]/u.test(text)) return JSON.stringify(text);
   const message = depth < apiLimits.protobufDepthMax ? protobufJson(bytes, depth + 1) : null;
   return message ?? JSON.stringify(isText(text) ? text : `0x${toHex(bytes)}`);

@@ -1,6 +1,6 @@
-import { decodeUtf8, toHex } from '@meerkat/protocol';
+import { toHex } from '@meerkat/protocol';
 import { apiLimits } from '../base/limits.ts';
-import { isText, protobufJson } from './protobuf.ts';
+import { isText, lenientUtf8, protobufJson } from './protobuf.ts';
 
 /** The part of binary data that a person can read. The bytes cannot be restored from it. */
 export interface ReadableData {
@@ -13,7 +13,7 @@ export interface ReadableData {
 export function readableData(data: Uint8Array): ReadableData | null {
   if (data.length > apiLimits.readableBytesMax) return null;
   const bytes = withoutHbaseHeader(data);
-  const decoded = decodeUtf8(bytes, 0, bytes.length);
+  const decoded = lenientUtf8.decode(bytes);
   const isMarked = decoded.startsWith(hbaseProtobufMark);
   if (!isMarked && isText(decoded)) return { form: 'strings', text: decoded };
   const json = protobufJson(isMarked ? bytes.subarray(hbaseProtobufMark.length) : bytes);
