@@ -184,7 +184,10 @@ peerTest('the doctor finds a full log disk', ['overlay-root'], async () => {
     ['--mount', 'sh', '-c', script, 'sh', ...command],
     { cwd },
   );
-  assert.match(stdout, /^critical +log disk +the disk of dataLogDir is full. Purge old files/m);
+  assert.match(
+    stdout,
+    /^critical +log disk +the disk of dataLogDir is full. Free space on that disk/m,
+  );
   assert.match(stdout, /^critical +room +0 B free in \S*logs.* enlarge the disk/m);
   assert.equal(code, 2);
 });

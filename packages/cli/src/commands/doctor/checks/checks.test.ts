@@ -124,9 +124,11 @@ test('wrong ids, differing lines and an even number of voters are named', () => 
   );
 });
 
-test('a check that lacks its four-letter word says how to allow it', () => {
+test('a check that lacks its four-letter word says how to allow it, if the member serves', () => {
+  const [down] = lacksWord([{ name: 'server.1', state: 'unreachable' }], 'hash');
+  assert.equal(down?.remedy, 'Repeat this when they serve.');
   assert.match(
-    lacksWord([{ name: 'server.1' }], 'hash')[0]?.remedy ?? '',
+    lacksWord([{ name: 'server.1', state: 'follower' }], 'hash')[0]?.remedy ?? '',
     /^Add hash to 4lw\.commands\.whitelist in the zoo\.cfg of each, and restart/,
   );
 });

@@ -4,7 +4,7 @@ import type { Room } from '../probes/disks.ts';
 import { critical, type Finding, ok, warning } from './finding.ts';
 import { thresholds } from './thresholds.ts';
 
-const makeRoom = 'Purge old files (autopurge.purgeInterval=1), or enlarge the disk.';
+const makeRoom = 'Free space on that disk, or enlarge it.';
 
 /** Checks the result of `probeSyncs`. Every write waits for a sync. */
 export function checkLogDisk(timesMs: readonly number[] | null): Finding[] {
@@ -28,6 +28,7 @@ export function checkRoom(rooms: readonly Room[], { txnLog, snapshot }: ReplicaC
     const measured = `${free}: ${elapsedText(leftMs, 'en')} at ${bytesText(bytesPerHour)} per hour without a purge`;
     const isPurged = snapshot.purgeIntervalMs > 0 && leftMs > 2 * snapshot.purgeIntervalMs;
     if (isPurged || leftMs > thresholds.roomWarningMs) return ok(measured);
-    return (leftMs > thresholds.roomCriticalMs ? warning : critical)(measured, makeRoom);
+    const remedy = snapshot.purgeIntervalMs > 0 ? makeRoom : 'Set autopurge.purgeInterval=1.';
+    return (leftMs > thresholds.roomCriticalMs ? warning : critical)(measured, remedy);
   });
 }

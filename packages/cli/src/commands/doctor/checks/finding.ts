@@ -1,4 +1,5 @@
-import type { Cluster, Level } from '@meerkat/api';
+import type { Cluster, Level, MemberState } from '@meerkat/api';
+import { isServing } from '@meerkat/api/text';
 
 /** A result of a check. */
 export interface Finding {
@@ -66,13 +67,18 @@ export function namesOf(members: readonly { readonly name: string }[]): string {
   return members.map(({ name }) => name).join(', ');
 }
 
-/** Returns a finding about the members that have not answered a word, if there are any. */
-export function lacksWord(members: readonly { readonly name: string }[], word: string): Finding[] {
-  if (members.length === 0) return [];
-  return [
+/** Returns the findings about members that have not answered a word. Only one that serves would. */
+export function lacksWord(
+  members: readonly { readonly name: string; readonly state: MemberState }[],
+  word: string,
+): Finding[] {
+  const groups = Map.groupBy(members, ({ state }) => isServing(state));
+  return [...groups].map(([serve, group]) =>
     skipped(
-      `no answer to ${word} from ${namesOf(members)}`,
-      `Add ${word} to 4lw.commands.whitelist in the zoo.cfg of each, and restart them one at a time. If it is there, repeat this when they serve.`,
+      `no answer to ${word} from ${namesOf(group)}`,
+      serve
+        ? `Add ${word} to 4lw.commands.whitelist in the zoo.cfg of each, and restart them one at a time, while all others serve.`
+        : 'Repeat this when they serve.',
     ),
-  ];
+  );
 }
