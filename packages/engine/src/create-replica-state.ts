@@ -61,7 +61,7 @@ export function createReplicaState(
     outstanding: new OutstandingChanges(tree, config.digestEnabled, config.limits),
     longLists: new LongLists(tree.znodes, tree.walks, config.limits),
     onSoftQuotaExceeded: (path) => events.onSoftQuotaExceeded(path),
-    onWriteRefused: (reason) => events.onWriteRefused(reason),
+    onWriteRefused: (reason, limit) => events.onWriteRefused(reason, limit),
     offersKeeperWrites: () => true,
     lastProcessedZxid: 0,
   };

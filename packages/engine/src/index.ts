@@ -20,6 +20,7 @@ export * from './base/limits.ts';
 export { memoryLimits } from './base/memory-limits.ts';
 export { type ProcessLimits, sessionBytesOf } from './base/memory-shares.ts';
 export * from './base/ports.ts';
+export type { ReachedLimit } from './base/reached-limit.ts';
 export * from './base/replica-config.ts';
 export type * from './base/role-end-reason.ts';
 export { ServerCounters } from './base/server-counters.ts';

@@ -56,7 +56,7 @@ import { MemoryWatch, withinMemory } from './memory/memory-watch.ts';
 import { withDiskAdvice } from './messages/disk-advice.ts';
 import { logEnsemble } from './messages/ensemble-log.ts';
 import { logReplica } from './messages/replica-log.ts';
-import { isTurnedAway, unlistedText, waitOf } from './messages/wait-text.ts';
+import { isTurnedAway, unlistedText, unreachedVoters, waitOf } from './messages/wait-text.ts';
 import { moveClients } from './move-clients.ts';
 import { NodeClock } from './ports/node-clock.ts';
 import { NodeDisk } from './ports/node-disk.ts';
@@ -178,7 +178,7 @@ export class Server implements RunningServer {
     const desk = new InquiryDesk(this.#peers, words, (order) =>
       stepDown(this.replica.member, log, order),
     );
-    const inquirer = new Inquirer(this.#peers, this.replica);
+    const inquirer = new Inquirer(this.#peers, this.replica, security.members?.failedHandshakes);
     this.#backup = this.#createBackup(words, inquirer);
     this.#quotas = new MemberQuotas(this.replica, this.#process, inquirer);
     this.#memoryWatch = this.#createMemoryWatch();
@@ -478,7 +478,7 @@ export class Server implements RunningServer {
         ...this.#view.syncProgress(),
         ...this.#backup.notes(),
         ...this.#refusals.notes(),
-        ...waitNotes(this.#describeWait()),
+        ...waitNotes(this.#describeWait(), unreachedVoters(this.replica.member?.leaderWait)),
         ...(this.replica.member?.role === 'leading' ? contactNotes(this.#events.list) : []),
         ...certificateNotes(
           { ...this.#security, httpTls: this.#admin?.tlsEndpoints ?? [] },

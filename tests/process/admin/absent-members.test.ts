@@ -1,7 +1,11 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { startAdminEnsemble } from '../../support/admin/admin-servers.ts';
+import { Ensemble } from '../../harness/ensemble.ts';
+import { freePort } from '../../harness/ports.ts';
+import { adminKeys, startAdminEnsemble } from '../../support/admin/admin-servers.ts';
 import { untilCluster } from '../../support/admin/cluster-answers.ts';
+import { TestAuthority } from '../../support/security/pki.ts';
+import { configure, issueCertificates } from '../../support/security/secured-ensemble.ts';
 
 test('a follower tells a member that hangs from one that has ended', async (t) => {
   const { ensemble, urlOf } = await startAdminEnsemble(t, { config: { syncLimit: 240 } });
@@ -17,4 +21,26 @@ test('a follower tells a member that hangs from one that has ended', async (t) =
   await ensemble.member(absent).kill();
   const { events } = await untilText('it refuses connections. The leader lost it');
   assert.ok(events.some(({ kind, member }) => kind === 'memberLost' && member === `${absent}`));
+});
+
+test('a member with a certificate of another authority is named with that cause', async (t) => {
+  const port = await freePort();
+  const ensemble = await Ensemble.of(t, {
+    voters: ['meerkat', 'meerkat', 'meerkat'],
+    hasOwnHosts: true,
+    config: { sslQuorum: 'true', syncLimit: 240 },
+    memberOptions: (id) => ({ config: id === 1 ? adminKeys(port) : {} }),
+  });
+  issueCertificates(ensemble);
+  await ensemble.start();
+  const url = `http://127.0.0.1:${port}`;
+  await untilCluster(url, ({ health }) => health.state === 'healthy');
+  const stranger = ensemble.member(2);
+  await stranger.stop();
+  await untilCluster(url, ({ explanation }) => explanation.includes('it refuses connections'));
+  configure(stranger, new TestAuthority().issue('zk2').settings('ssl.quorum.'));
+  stranger.start();
+  await untilCluster(url, ({ explanation }) =>
+    /The handshake with \S+ fails: CN=zk2: its certificate is not signed by/.test(explanation),
+  );
 });

@@ -95,16 +95,19 @@ export const ClusterCertificate = Type.Object({
 });
 export type ClusterCertificate = Static<typeof ClusterCertificate>;
 
-/** The recent refusals of one address for one reason, over all members. */
+/** The recent refusals of one address or subtree for one reason, over all members. */
 export const ClientRefusal = Type.Object({
   reason: Type.String({
     description:
-      'The key of the limit, such as maxClientCnxns or jute.maxbuffer; or descriptors, or certificate',
+      'The key of a limit or hard quota, such as maxClientCnxns or countHardLimit; or descriptors, certificate, blocked, watches, treeBytes, treeZnodes or treeAcls',
   }),
   level: Level,
   address: nullable(
     Type.String(),
-    'Null for a limit of the whole member, and if the visitor may not list sessions',
+    'Null for a write, for a limit of the whole member, and if the visitor may not list sessions',
+  ),
+  path: Type.Optional(
+    Type.String({ description: 'The subtree of a hard quota, if the visitor may list sessions' }),
   ),
   members: Type.Array(Type.String(), { description: 'The names of the members that refused it' }),
   count: Type.Integer(),

@@ -79,10 +79,12 @@ export type Slowness = Static<typeof Slowness>;
 /** The evidence about a member that does not answer. */
 export const Absence = Type.Object({
   cause: Type.Optional(
-    Type.Enum(['refused', 'silent'], {
-      description: 'refused: nothing listens at its election port; silent: the question timed out',
+    Type.Enum(['refused', 'silent', 'handshake'], {
+      description:
+        'refused: nothing listens at its election port; silent: the question timed out; handshake: TLS or SASL fails',
     }),
   ),
+  reason: Type.Optional(Type.String({ description: 'Why the handshake fails, in English' })),
   lostMs: Type.Optional(Type.Number({ description: 'The time at which the leader lost it' })),
 });
 export type Absence = Static<typeof Absence>;

@@ -359,6 +359,10 @@ function absenceText({ name, absence }: ClusterMember, nowMs: number, language: 
       en: `${name} does not answer, not even with a refusal: its process hangs, or its machine is down or cut off.`,
       zh: `${name} 没有响应，也未拒绝连接：其进程已挂起，或其机器已宕机或网络不通。`,
     },
+    handshake: {
+      en: `The handshake with ${name} fails: ${absence?.reason}.`,
+      zh: `与 ${name} 握手失败：${absence?.reason}。`,
+    },
     unknown: { en: `${name} does not answer.`, zh: `${name} 没有响应。` },
   }[absence?.cause ?? 'unknown'];
   const age = absence?.lostMs === undefined ? null : elapsedText(nowMs - absence.lostMs, language);

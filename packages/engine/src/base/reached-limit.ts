@@ -1,7 +1,20 @@
-/** The configured limit for which a client was refused. */
+/** The limit for which a client or its write was refused. */
 export interface ReachedLimit {
-  readonly key: 'jute.maxbuffer' | 'maxSessionsPerAddress' | 'maxClientCnxnsPerId';
+  readonly key: ClientLimitKey | WriteLimitKey;
   readonly max: number;
   /** The length of the refused request. */
   readonly requestBytes?: number;
+  /** The subtree whose hard quota is reached. */
+  readonly path?: string;
 }
+
+type ClientLimitKey = 'jute.maxbuffer' | 'maxSessionsPerAddress' | 'maxClientCnxnsPerId';
+
+/** A key of `zoo.cfg` or of a quota's znode, or one of the fixed limits of the tree. */
+type WriteLimitKey =
+  | 'maxEphemeralsPerSession'
+  | 'countHardLimit'
+  | 'byteHardLimit'
+  | 'treeBytes'
+  | 'treeZnodes'
+  | 'treeAcls';

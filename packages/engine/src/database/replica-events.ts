@@ -37,7 +37,7 @@ export interface ReplicaEvents {
   /** A write has exceeded the soft quota of the subtree at `path`, and was applied. */
   onSoftQuotaExceeded(path: string): void;
   /** A write has failed for a reason that the client cannot know. */
-  onWriteRefused(reason: string): void;
+  onWriteRefused(reason: string, limit?: ReachedLimit): void;
   /** A standalone server has set files aside, or accepted them. A member reports to `ensemble`. */
   onStorageNotice?(text: string): void;
   readonly signIns?: SignInEvents;

@@ -8,6 +8,7 @@ import type { AuthorTracker } from '../audit/author-tracker.ts';
 import type { Budget } from '../base/budget.ts';
 import type { Limits } from '../base/limits.ts';
 import type { MemoryShares } from '../base/memory-shares.ts';
+import type { ReachedLimit } from '../base/reached-limit.ts';
 import type { ReplicaConfig } from '../base/replica-config.ts';
 import type { RuleTable } from '../rules/rule-table.ts';
 import type { SessionPasswords } from '../sessions/session-passwords.ts';
@@ -45,8 +46,8 @@ export interface ReplicaState {
   readonly longLists: LongLists;
   /** A write exceeds the soft quota of the subtree at `path`. It is logged only. */
   onSoftQuotaExceeded(path: string): void;
-  /** A write was refused because of the transaction it would have become. It is logged. */
-  onWriteRefused(reason: string): void;
+  /** A write was refused for a limit, or because of the transaction it would have become. */
+  onWriteRefused(reason: string, limit?: ReachedLimit): void;
   /** Whether Keeper's writes may be announced: every server that can lead prepares them. */
   offersKeeperWrites: () => boolean;
   /** The last transaction in the tree. */

@@ -1,5 +1,6 @@
 import { type Acl, assert, decodeUtf8, ErrorCode, utf8 } from '@meerkat/protocol';
 import { defaultTreeCapacity, type TreeCapacity } from '../base/limits.ts';
+import type { ReachedLimit } from '../base/reached-limit.ts';
 import { defaultThresholds, type Thresholds } from '../base/thresholds.ts';
 import { DigestTracker } from './digest-tracker.ts';
 import { ExpiringZnodes } from './expiring-znodes.ts';
@@ -125,7 +126,7 @@ export class Tree {
   }
 
   /**
-   * Returns the limit that a write would exceed, as a text; null when there is room.
+   * Returns the limit that a write would exceed; null when there is room.
    *
    * @param bytes size of the name and data that need new memory; 0 for none
    * @param acl the ACL that a znode gets; null for none
@@ -136,12 +137,15 @@ export class Tree {
     bytes: number,
     acl: readonly Acl[] | null,
     spare = 0,
-  ): string | null {
+  ): ReachedLimit | null {
     const { treeBytesMax, znodesMax, aclsMax } = this.#limits;
     const { acls } = this;
-    if (bytes > 0 && !this.#store.slab.canAllocate(bytes)) return `${treeBytesMax / 2 ** 30} GiB`;
-    if (isNew && this.znodes.count >= znodesMax + spare) return `${znodesMax} znodes`;
-    return acls.size < aclsMax + spare || acls.contains(acl) ? null : `${aclsMax} distinct ACLs`;
+    if (bytes > 0 && !this.#store.slab.canAllocate(bytes))
+      return { key: 'treeBytes', max: treeBytesMax };
+    if (isNew && this.znodes.count >= znodesMax + spare)
+      return { key: 'treeZnodes', max: znodesMax };
+    if (acls.size < aclsMax + spare || acls.contains(acl)) return null;
+    return { key: 'treeAcls', max: aclsMax };
   }
 
   /** Resets the tree to that of a new server. */

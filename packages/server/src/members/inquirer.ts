@@ -14,16 +14,26 @@ export class Inquirer {
   readonly #replica: Pick<Replica, 'member'>;
   /** The open inquiries to each member. */
   readonly #pools = new Map<number, Pool>();
+  readonly #failedHandshakes: ReadonlyMap<number, string> | undefined;
 
-  constructor(network: PeerNetwork, replica: Pick<Replica, 'member'>) {
+  /** @param failedHandshakes see `MemberSecurity` */
+  constructor(
+    network: PeerNetwork,
+    replica: Pick<Replica, 'member'>,
+    failedHandshakes?: ReadonlyMap<number, string>,
+  ) {
+    this.#failedHandshakes = failedHandshakes;
     this.#network = network;
     this.#replica = replica;
   }
 
-  /** The members whose last inquiry was refused or has timed out, by id. */
+  /** The members whose last inquiry was refused, has timed out or failed in its handshake. */
   silences(): Map<number, Silence> {
-    const pools = [...this.#pools];
-    return new Map(pools.flatMap(([id, { silence }]) => (silence ? [[id, silence]] : [])));
+    const silences = new Map<number, Silence>();
+    for (const [id, reason] of this.#failedHandshakes ?? [])
+      silences.set(id, { cause: 'handshake', reason });
+    for (const [id, { silence }] of this.#pools) if (silence) silences.set(id, { cause: silence });
+    return silences;
   }
 
   /** Returns the answer of member `id`. Never rejects. */
@@ -51,7 +61,7 @@ export class Inquirer {
     const { member } = this.#replica;
     if (member === null || pool.all.size >= serverLimits.inquiriesPerMemberMax) return null;
     const hello = encodeInquiryMessage(member.context.ensemble.myId);
-    const silences = new Set<Silence | undefined>();
+    const silences = new Set<Cause | undefined>();
     for (const { host, electionPort: port } of member.view.addressesOf(id)) {
       const inquiry = new Inquiry(this.#network, serverLimits.answerBytesMax);
       const target = { host, port, hello, claim: member.view.expectedServer(id) };
@@ -113,13 +123,15 @@ interface Pool {
   /** Those of them without a question. */
   readonly idle: Set<Inquiry>;
   pausedUntilMs: number;
-  silence?: Silence | undefined;
+  silence?: Cause | undefined;
 }
 
 /** The way in which a member has failed to answer. */
-export type Silence = NonNullable<Absence['cause']>;
+export type Silence = Pick<Absence, 'cause' | 'reason'>;
 
-const silencesByReason = new Map<string, Silence>([
+type Cause = NonNullable<Absence['cause']>;
+
+const silencesByReason = new Map<string, Cause>([
   ['ECONNREFUSED', 'refused'],
   [dialTimedOut, 'silent'],
 ]);

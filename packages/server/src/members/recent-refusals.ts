@@ -1,10 +1,10 @@
-/** The report of a member about refused clients. `cluster-refusals.ts` sums up all members. */
-import type { Clock, ReplicaEvents } from '@meerkat/engine';
+/** The report of a member about its refusals. `cluster-refusals.ts` sums up all members. */
+import type { Clock, ReachedLimit, ReplicaEvents } from '@meerkat/engine';
 import { serverLimits } from '../base/limits.ts';
 import { type Log, type RefusalFields, withRefusalListener } from '../logging/log.ts';
 import type { MemberReport } from './member-report.ts';
 
-/** The refusals of one address for one reason. The fields are those of `ClientRefusal`. */
+/** The refusals of one address or subtree for one reason, with the fields of `ClientRefusal`. */
 export interface RefusalSeries extends Cause {
   readonly count: number;
   /** The times since its first and its last refusal. */
@@ -19,6 +19,7 @@ interface Cause {
   readonly max?: number;
   readonly requestBytes?: number;
   readonly code?: string;
+  readonly path?: string;
 }
 
 interface Entry {
@@ -29,12 +30,12 @@ interface Entry {
 }
 
 /**
- * Counts the clients that were refused for a limit or for their certificate. Connections that only
- * speak another protocol, like those of a port scan, are left out.
+ * Counts the clients, writes and watches that were refused for a limit, a rule or a
+ * certificate. Connections that only speak another protocol, as in a port scan, are left out.
  */
 export class RecentRefusals {
   readonly #clock: Pick<Clock, 'monotonicMs'>;
-  /** By reason, and then by address. */
+  /** By reason, and then by `subjectOf`. */
   readonly #entries = new Map<string, Map<string | null, Entry>>();
 
   constructor(clock: Pick<Clock, 'monotonicMs'>) {
@@ -54,11 +55,14 @@ export class RecentRefusals {
     return {
       ...events,
       onClientRefused: (kind, connection, address, detail, limit) => {
-        if (limit !== undefined) {
-          const { key, ...numbers } = limit;
-          this.#add({ reason: key, address, ...numbers });
-        }
+        if (limit !== undefined) this.#addLimit(limit, address);
+        else if (kind === 'watches-full') this.#add({ reason: 'watches', address });
+        else if (kind === 'blocked') this.#add({ reason: kind, address });
         events.onClientRefused(kind, connection, address, detail, limit);
+      },
+      onWriteRefused: (reason, limit) => {
+        if (limit !== undefined) this.#addLimit(limit, null);
+        events.onWriteRefused(reason, limit);
       },
     };
   }
@@ -76,11 +80,15 @@ export class RecentRefusals {
     return series.length === 0 ? [] : [[noteName, JSON.stringify(series)]];
   }
 
+  #addLimit({ key, ...fields }: ReachedLimit, address: string | null): void {
+    this.#add({ reason: key, address, ...fields });
+  }
+
   #add(cause: Cause): void {
     const nowMs = this.#clock.monotonicMs();
     const entries = this.#entries.get(cause.reason) ?? new Map<string | null, Entry>();
     this.#entries.set(cause.reason, entries);
-    const known = entries.get(cause.address);
+    const known = entries.get(subjectOf(cause));
     if (known !== undefined && isRecent(known, nowMs)) {
       known.cause = cause;
       known.count += 1;
@@ -91,15 +99,19 @@ export class RecentRefusals {
       // Many addresses that are refused once must not displace the one that keeps being refused.
       const weightOf = (entry: Entry): number => (isRecent(entry, nowMs) ? entry.count : 0);
       const least = entries.values().reduce((a, b) => (weightOf(b) < weightOf(a) ? b : a));
-      entries.delete(least.cause.address);
+      entries.delete(subjectOf(least.cause));
     }
-    entries.set(cause.address, { cause, count: 1, firstMs: nowMs, lastMs: nowMs });
+    entries.set(subjectOf(cause), { cause, count: 1, firstMs: nowMs, lastMs: nowMs });
   }
 }
 
 /** Returns none for a member that runs ZooKeeper or an earlier release. */
 export function refusalsOf({ texts }: Pick<MemberReport, 'texts'>): RefusalSeries[] {
   return JSON.parse(texts?.get(noteName) ?? '[]') as RefusalSeries[];
+}
+
+function subjectOf({ path, address }: Cause): string | null {
+  return path ?? address;
 }
 
 function isRecent({ lastMs }: Entry, nowMs: number): boolean {
@@ -115,6 +127,7 @@ function causeOf(kind: string, fields: RefusalFields): Cause | null {
     return { reason: 'maxCnxns', address: null, max: Number(fields.maxCnxns) };
   if (kind === 'descriptors')
     return { reason: 'descriptors', address: null, max: Number(fields.connections) };
+  if (kind === 'blocked-certificate') return { reason: 'blocked', address };
   const hasCertificate = kind.startsWith('tls-') && typeof subject === 'string';
   return hasCertificate ? { reason: 'certificate', address, code: kind.slice(4) } : null;
 }

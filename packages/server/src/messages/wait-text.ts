@@ -186,6 +186,21 @@ function foundingOf(wait: LeaderWait, peers: PeerAddresses): NonNullable<Wait['f
   };
 }
 
+/**
+ * Returns the election address of each voter that a member cannot dial, by id. Returns none if it
+ * has heard of a leader, since it can then tell the cause itself.
+ */
+export function unreachedVoters(wait: LeaderWait | null | undefined): [number, string][] {
+  if (!wait) return [];
+  const having = (...findings: Finding[]): VoterContact[] =>
+    wait.voters.filter((voter) => findings.includes(findingOf(voter, wait)));
+  if (wait.leaderId !== null || having('leads', 'follows').length > 0) return [];
+  return having('refused', 'timedOut', 'unresolved').map(({ sid }) => [
+    sid,
+    addressText(wait.view, sid, 'electionPort'),
+  ]);
+}
+
 /** Whether voters accept the connections of this member, but none answers. They tell no reason. */
 export function isTurnedAway(wait: LeaderWait): boolean {
   const findings = wait.voters.map((voter) => findingOf(voter, wait));
@@ -325,7 +340,7 @@ function remedyOf(wait: LeaderWait, hasFiles: boolean): string[] {
     return [`Check that they reach its quorum port, ${addressText(view, leader, 'quorumPort')}.`];
   if (leader !== undefined) {
     const address = addressText(view, leader, 'quorumPort');
-    return [`Check the leader's quorum port, ${address}, and its log.`];
+    return [`Check the leader's quorum port, ${address}, and the logs of both members.`];
   }
   const found = contactRemedy(voters, wait);
   return found.length > 0 || hasFiles

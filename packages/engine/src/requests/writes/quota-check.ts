@@ -1,5 +1,6 @@
 import { type Acl, decodeUtf8 } from '@meerkat/protocol';
 import { spareLimits } from '../../base/limits.ts';
+import type { ReachedLimit } from '../../base/reached-limit.ts';
 import { isSuperuser } from '../../rules/rule-set.ts';
 import type { ReplicaState, WriteContext } from '../../transactions/replica-state.ts';
 import { blockBytesFor } from '../../tree/memory/slab.ts';
@@ -51,10 +52,17 @@ export function exceedsQuota(
   if (limits === undefined || stats === undefined) return false;
   const countHit = isOver(stats.count, countDiff, limits.count, limits.countHardLimit);
   const bytesHit = isOver(stats.bytes, bytesDiff, limits.bytes, limits.byteHardLimit);
-  if (countHit === 'soft' || bytesHit === 'soft') {
-    state.onSoftQuotaExceeded(decodeUtf8(root.path, 0, root.path.length));
-  }
-  return countHit === 'hard' || bytesHit === 'hard';
+  if (countHit === 'no' && bytesHit === 'no') return false;
+  const subtree = decodeUtf8(root.path, 0, root.path.length);
+  if (countHit === 'soft' || bytesHit === 'soft') state.onSoftQuotaExceeded(subtree);
+  if (countHit !== 'hard' && bytesHit !== 'hard') return false;
+  const key = countHit === 'hard' ? 'countHardLimit' : 'byteHardLimit';
+  const max = limits[key];
+  state.onWriteRefused(
+    `${subtree} has reached its hard quota, ${key}=${max}. Delete znodes there, or raise it with setquota`,
+    { key, max, path: subtree },
+  );
+  return true;
 }
 
 /**
@@ -83,9 +91,14 @@ export function exceedsCapacity(
   const refusal =
     limit === null
       ? admitGrowth(context, kind, blockBytesFor(bytes) - blockBytesFor(oldBytes), acl, count)
-      : `the tree has reached its limit of ${limit}. Delete znodes, or move them to another ensemble`;
-  if (refusal !== null) state.onWriteRefused(refusal);
+      : `the tree has reached its limit of ${treeLimitText(limit)}. Delete znodes, or move them to another ensemble`;
+  if (refusal !== null) state.onWriteRefused(refusal, limit ?? undefined);
   return refusal !== null;
+}
+
+function treeLimitText({ key, max }: ReachedLimit): string {
+  if (key === 'treeBytes') return `${max / 2 ** 30} GiB`;
+  return `${max} ${key === 'treeZnodes' ? 'znodes' : 'distinct ACLs'}`;
 }
 
 /**
@@ -96,6 +109,7 @@ export function exceedsEphemerals(state: ReplicaState, count: number): boolean {
   if (countMax === 0 || count < countMax) return false;
   state.onWriteRefused(
     `a session has ${countMax} ephemerals, the limit of maxEphemeralsPerSession`,
+    { key: 'maxEphemeralsPerSession', max: countMax },
   );
   return true;
 }

@@ -10,11 +10,11 @@ export function absenceOf(survey: Survey, { id, state }: SurveyedMember): Absenc
   const silence = survey.silences?.get(id);
   // A member that is linked to the leader runs, so only a firewall can have refused the inquiry.
   const isLinked = measuredBy(leader, id, 'stuck_ms') !== null;
-  const cause = isLinked && silence === 'refused' ? undefined : silence;
+  const evidence = isLinked && silence?.cause === 'refused' ? undefined : silence;
   const last = contactsOf(leader).find(({ member }) => member === String(id));
   const lostMs = isLinked || last?.kind === 'memberJoined' ? undefined : last?.timeMs;
-  if (cause === undefined && lostMs === undefined) return null;
-  return { ...(cause && { cause }), ...(lostMs !== undefined && { lostMs }) };
+  if (evidence === undefined && lostMs === undefined) return null;
+  return { ...evidence, ...(lostMs !== undefined && { lostMs }) };
 }
 
 /** Returns the events of the answering member, with the losses that only its leader has seen. */

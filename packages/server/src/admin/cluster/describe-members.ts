@@ -3,10 +3,10 @@ import { isServing } from '@meerkat/api/text';
 import { bracketed, parseQuorumConfig } from '@meerkat/engine';
 import { asZxid, epochOf, formatZxid } from '@meerkat/protocol';
 import { hiddenFromCurator } from '../../base/curator-addresses.ts';
-import { reportedWait } from '../../members/wait-report.ts';
 import { adminLimits } from '../base/limits.ts';
 import { absenceOf } from './absences.ts';
 import { linkProspects } from './cluster-certificates.ts';
+import { waitTextOf } from './member-wait.ts';
 import { slownessOf } from './slowness.ts';
 import { adviceByState, stopAdvice } from './stop-advice.ts';
 import { lagOf, leaderOf, measuredBy, type Survey, type SurveyedMember } from './survey.ts';
@@ -27,7 +27,7 @@ export function describeMembers(survey: Survey): ClusterMember[] {
     const droppedAuditEvents = figure('meerkat_audit_dropped_events') ?? 0;
     const sync = syncOf(member, leader);
     const absence = absenceOf(survey, member);
-    const wait = isServing(state) ? null : reportedWait(member);
+    const wait = waitTextOf(survey, member, lines);
     const validSeconds = figure('meerkat_certificate_expires_seconds');
     const { usesExpired, hasUnusableFiles, hasRenewedFiles } = linkProspects(member, survey);
     return {

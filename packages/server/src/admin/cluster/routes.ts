@@ -169,11 +169,15 @@ export class ClusterRoutes {
     return all.map((each) => (each.kind === 'client' ? { ...each, subject: null } : each));
   }
 
-  /** Only a visitor that may list the sessions learns the addresses of clients. */
+  /** Only a visitor that may list the sessions learns the addresses and the subtrees. */
   async #refusals({ members }: Survey, visitor: Visitor): Promise<ClientRefusal[]> {
     const all = clusterRefusals(members);
     if (all.length === 0 || (await this.#maySeeClients(visitor))) return all;
-    return all.map((each) => ({ ...each, address: null }));
+    return all.map((each) => {
+      const hidden = { ...each, address: null };
+      delete hidden.path;
+      return hidden;
+    });
   }
 
   async #maySeeClients(visitor: Visitor): Promise<boolean> {

@@ -10,7 +10,7 @@ import type { MemberFacts } from '../../members/member-facts.ts';
 import { memberPlaces } from '../../members/member-places.ts';
 import { bareReport, parseMntr } from '../../members/member-report.ts';
 import { factsOf } from '../../members/testing/member-facts.ts';
-import { waitNotes } from '../../members/wait-report.ts';
+import { type Unreached, waitNotes } from '../../members/wait-report.ts';
 import { clusterEvents } from './absences.ts';
 import { clusterHealth } from './cluster-health.ts';
 import { clusterQuotas } from './cluster-memory.ts';
@@ -295,16 +295,20 @@ function eventOf(kind: ClusterEvent['kind'], member: string, timeMs: number): Cl
 }
 
 /** Adds the events of the leader, newest first, and the failure of an inquiry to zk3. */
-function withEvidence(survey: Survey, events: ClusterEvent[], silence?: Silence): Survey {
+function withEvidence(survey: Survey, events: ClusterEvent[], cause?: Silence['cause']): Survey {
   const texts = new Map(contactNotes(events));
   const members = survey.members.map((each) =>
     each.state === 'leader' ? { ...each, texts } : each,
   );
-  return { ...survey, members, silences: new Map(silence && [[3, silence]]) };
+  return { ...survey, members, silences: new Map(cause && [[3, { cause }]]) };
 }
 
 test('a member that is down is described by the evidence, with one remedy', () => {
-  const detailOf = (events: ClusterEvent[], silence?: Silence, leader: Said = 'leader') => {
+  const detailOf = (
+    events: ClusterEvent[],
+    silence?: Silence['cause'],
+    leader: Said = 'leader',
+  ) => {
     const survey = withEvidence(surveyOf(['follower', leader, 'unreachable']), events, silence);
     return healthText(clusterOf(survey), 'en').detail;
   };
@@ -360,6 +364,30 @@ test('the cause of a wait follows the name of its member once, whichever member 
       'zk3 has not joined a leader. Why. Do not stop a voter that serves.',
     );
   }
+});
+
+test('a member that reaches nobody is not told to start members that serve', () => {
+  const waitOf = (said: Said[], unreached: Unreached, facts: Partial<MemberFacts> = {}) => {
+    const survey = surveyOf(said, facts);
+    const texts = new Map(waitNotes({ text: 'Start them.', seemsUnlisted: false }, unreached));
+    const members = survey.members.map((each) => ({ ...each, texts }));
+    return describeMembers({ ...survey, members })[2]?.wait;
+  };
+  const serving: Said[] = ['leader', 'follower', 'looking'];
+  assert.equal(
+    waitOf(serving, [
+      [1, 'zk1:2'],
+      [2, 'zk9:2'],
+    ]),
+    'Server 3 cannot reach server 1 at zk1:2 and server 2 at zk9:2, which serve. Server 1 has zk2:2 in its line server.2. Unless a proxy is between them, correct that line on server 3, and restart it.',
+  );
+  const firewall =
+    'Server 3 cannot reach server 1 at zk1:2, which serves. Check DNS and the firewalls between them.';
+  assert.equal(waitOf(serving, [[1, 'zk1:2']]), firewall);
+  const configurations = ['server.1=0.0.0.0:1:2\nserver.2=zk2:1:2\nserver.3=zk3:1:2'];
+  assert.equal(waitOf(serving, [[1, 'zk1:2']], { configurations }), firewall);
+  assert.match(waitOf(serving, [[1, 'zk1:7']], { configurations }) ?? '', /Server 1 has zk1:2 in/);
+  assert.equal(waitOf(['looking', 'unreachable', 'looking'], [[2, 'zk9:2']]), 'Start them.');
 });
 
 test('a slow disk has a remedy, and a member that is not busy is not called overloaded', () => {

@@ -45,6 +45,8 @@ export class MemberSecurity implements PeerSecurity {
   readonly sasl: MemberSasl | null;
   /** The members whose certificate had expired at the last dial, with its end in ms since 1970. */
   readonly expiredMembers: Map<number, number> = new Map();
+  /** The members whose last dial has failed in TLS or SASL, with the reason. */
+  readonly failedHandshakes: Map<number, string> = new Map();
   /** The certificates of removed members. */
   readonly blocked: BlockedCertificates = new BlockedCertificates();
   readonly #config: MemberSecurityConfig;
@@ -113,6 +115,7 @@ export class MemberSecurity implements PeerSecurity {
     if (expected.hosts.includes(host)) this.#pending.addKnown(link.address);
     this.#dialSteps(handshake, link, target, expected).then(
       () => {
+        if (expected.id !== null) this.failedHandshakes.delete(expected.id);
         this.#logLink(link, expected);
         onDone(this.#release(handshake, link));
       },
@@ -120,6 +123,7 @@ export class MemberSecurity implements PeerSecurity {
         handshake.abort(message);
         if (handshake.isCancelled) return;
         const member = expected.hosts.length > 0 ? expected.id : 'others';
+        if (typeof member === 'number') this.failedHandshakes.set(member, message);
         this.#log.warnRateLimited(
           `peer not connected ${member} ${link.stage}`,
           `cannot connect to ${describeServer(expected)} at ${bracketed(host)}:${port}: ${message}`,
