@@ -213,6 +213,10 @@ export const allowanceTable: Readonly<Record<AllowanceId, Allowance>> = {
       'needs a slow follower. Writes then take as long as that member does.',
     pinned: 'pinned/liveness',
   },
+  'syncs-outlast-init-limit': {
+    reason: 'A member joins with about ten syncs. It stays out if they outlast `initLimit`.',
+    pinned: 'pinned/availability',
+  },
   'paused-hold': {
     reason: 'A paused member cannot close a held handshake or connection in time.',
     pinned: 'pinned/availability',
@@ -305,6 +309,7 @@ export type AllowanceId =
   | 'leader-heard-on-one-stream'
   | 'elections-after-outage'
   | 'leader-needs-slow-member'
+  | 'syncs-outlast-init-limit'
   | 'paused-hold'
   | 'hold-beside-zookeeper'
   | 'no-lease-beside-zookeeper'

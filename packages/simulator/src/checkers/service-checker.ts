@@ -1,4 +1,5 @@
 import { demand, type PeerFabric } from '@meerkat/world';
+import type { Allowances } from '../allowances/allowances.ts';
 import { fullDisk } from '../faults/disk-faults.ts';
 import type { EnsembleMember } from '../members/ensemble-member.ts';
 import type { EnsembleSettings } from '../members/ensemble-settings.ts';
@@ -19,6 +20,7 @@ export class ServiceChecker {
   readonly #members: readonly EnsembleMember[];
   readonly #configurations: Configurations;
   readonly #fabric: PeerFabric;
+  readonly #allowances: Allowances;
   readonly #patienceMs: number;
   readonly #syncMsMax: number;
   /** When each member was last seen serving. */
@@ -31,7 +33,9 @@ export class ServiceChecker {
     configurations: Configurations,
     fabric: PeerFabric,
     settings: Pick<EnsembleSettings, 'tickTimeMs' | 'rare'>,
+    allowances: Allowances,
   ) {
+    this.#allowances = allowances;
     this.#members = members;
     this.#configurations = configurations;
     this.#fabric = fabric;
@@ -68,10 +72,11 @@ export class ServiceChecker {
       if (!this.#configurations.has(member.id) || !this.#isInEachList(member)) continue;
       // A member cannot take a snapshot from its leader while its disk is full.
       if (member.diskFault === fullDisk) continue;
-      if (member.syncMs > this.#syncMsMax) continue;
       const group = this.#groupOf(member);
       demand(
-        group === null || !this.#canWork(group),
+        group === null ||
+          !this.#canWork(group) ||
+          (member.syncMs > this.#syncMsMax && this.#allowances.allow('syncs-outlast-init-limit')),
         'a member that reaches a quorum serves',
         () => {
           const ids = group?.map(({ id }) => id).join();

@@ -170,7 +170,7 @@ export class EnsembleWorld extends MemberWorld implements CheckerHost {
     this.#isolation = new IsolationChecker(members, configurations, fabric, patienceMs);
     this.#handshakes = new HeldHandshakes(members, allowances);
     this.#holds = new HoldChecker(members, this.clients, fabric, tickTimeMs, allowances);
-    this.#service = new ServiceChecker(members, configurations, fabric, settings);
+    this.#service = new ServiceChecker(members, configurations, fabric, settings, allowances);
     this.#beginChecks();
   }
 

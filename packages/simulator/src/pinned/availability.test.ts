@@ -91,6 +91,15 @@ pin('small-observer-master-limit', 'a burst of writes beside an observer', (with
   cluster.advanceTicks(1);
 });
 
+pin('syncs-outlast-init-limit', 'the return of a member with a very slow disk', (withheld) => {
+  const cluster = started({ withheld });
+  const [slow] = cluster.followers;
+  cluster.crash([cluster.leader, slow], 'kill');
+  slow.syncMs = 20 * cluster.tickTimeMs;
+  for (const member of cluster.members) if (!member.isUp) cluster.world.start(member);
+  cluster.advanceTicks(35);
+});
+
 pin('zxids-exhausted', 'the last zxid of an epoch', (withheld) => {
   const cluster = started({ withheld, epochTransactionsMax: 60 });
   const client = cluster.client(1);
