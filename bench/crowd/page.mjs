@@ -41,6 +41,15 @@ const headlines = [
   },
   {
     title: '10,000',
+    name: 'follower',
+    figureOf: secondsOf,
+    labels: [
+      'Seconds until the clients of a stopped follower have moved',
+      '停止一个 follower 后，其客户端全部迁走所需的秒数',
+    ],
+  },
+  {
+    title: '10,000',
     name: 'restart',
     figureOf: secondsOf,
     labels: [
