@@ -129,6 +129,20 @@ peerTest(
   },
 );
 
+peerTest('the fields of a long certificate are not kept', ['openssl'], async (t) => {
+  const { authority, server } = pki();
+  const context = await contextOf(server.keyStore(), authority.trustStore());
+  const isDecodedOnce = async (nameCount: number) => {
+    const hosts = Array.from({ length: nameCount }, (_, i) => `host-${i}.example`);
+    const { tls } = authority.issue('names', { hosts });
+    const decode = async () =>
+      (await context.verify((await shakeHands(t, context, tls)).socket)).certificate?.x509;
+    const first = await decode();
+    return first === (await decode());
+  };
+  assert.deepEqual([await isDecodedOnce(2), await isDecodedOnce(300)], [true, false]);
+});
+
 peerTest('a server finds a missing issuer in its trust store', ['openssl'], async (t) => {
   const { authority, server, alice } = pki();
   const withoutIssuer = `${server.keyPath}.alone.pem`;

@@ -124,11 +124,11 @@ export interface ServerLimits {
   readonly ioLongRecordBytes: number;
   /** See `ReplyPace`. */
   readonly ioReplyPace: {
-    /** The length of a slow round, and the time after it in which the thread sets the pace, ms. */
-    readonly slowRoundMs: number;
+    /** The length of a slow pass, and the time after it in which the thread sets the pace, ms. */
+    readonly slowPassMs: number;
     readonly durationMs: number;
-    /** Size of the long replies in a round above which further ones wait, bytes. */
-    readonly roundBytesMax: number;
+    /** Size of the long replies in a pass above which further ones wait, bytes. */
+    readonly passBytesMax: number;
   };
   /** Time per turn of the engine's thread for the records of one I/O thread, ms. */
   readonly ioSliceMs: number;
@@ -458,7 +458,7 @@ export const serverLimits: ServerLimits = {
   ioRecordBytesMin: 128,
   ioBacklogBytesMax: 512 * 1024,
   ioLongRecordBytes: 8192,
-  ioReplyPace: { slowRoundMs: 50, durationMs: 1000, roundBytesMax: 32 * 1024 },
+  ioReplyPace: { slowPassMs: 50, durationMs: 1000, passBytesMax: 32 * 1024 },
   ioSliceMs: 1,
   ioSliceRecordsMin: 256,
   ioReplySliceMs: 10,

@@ -3,7 +3,8 @@ import { execFileSync } from 'node:child_process';
 import { once } from 'node:events';
 import { type AddressInfo, connect, createServer, type Socket } from 'node:net';
 import test, { type TestContext } from 'node:test';
-import { acceptSockets } from './accept-sockets.ts';
+import { setImmediate } from 'node:timers/promises';
+import { type Arrival, acceptSockets } from './accept-sockets.ts';
 import { startReading, usesStaticBuffer } from './static-buffer-socket.ts';
 
 async function listen(t: TestContext, hasPrivateParts = true) {
@@ -73,6 +74,18 @@ test(
     ]);
   },
 );
+
+test('a peer that has closed its side gets a reset', readsAtOnce, async (t) => {
+  const server = createServer({ pauseOnConnect: true }).listen(0, '127.0.0.1');
+  await once(server, 'listening');
+  t.after(() => server.close());
+  const arrived = new Promise<Arrival>((resolve) => acceptSockets(server, resolve));
+  const peer = connect((server.address() as AddressInfo).port, '127.0.0.1').resume();
+  const [arrival] = await Promise.all([arrived, once(peer.end(), 'finish')]);
+  while (!arrival.hasEnded()) await setImmediate();
+  arrival.close();
+  await assert.rejects(once(peer, 'end'), { code: 'ECONNRESET' });
+});
 
 test('bytes beyond those that are read at once stay in the socket', readsAtOnce, async (t) => {
   const { port, accepted } = await listen(t);

@@ -3,7 +3,7 @@ import { test } from 'node:test';
 import { serverLimits } from '../base/limits.ts';
 import { ReplyPace } from './reply-pace.ts';
 
-const { slowRoundMs, durationMs, roundBytesMax } = serverLimits.ioReplyPace;
+const { slowPassMs, durationMs, passBytesMax } = serverLimits.ioReplyPace;
 
 function start(progress = 0) {
   const link = { progress, unreadBytes: 0, longSentBytes: 0 };
@@ -24,42 +24,42 @@ function start(progress = 0) {
 
 test('a thread that reads in time gets any number of long replies', () => {
   const { pace, send, read } = start();
-  for (let nowMs = 1; nowMs < 10 * slowRoundMs; nowMs++) {
-    send(10 * roundBytesMax);
+  for (let nowMs = 1; nowMs < 10 * slowPassMs; nowMs++) {
+    send(10 * passBytesMax);
     assert.equal(pace.isAhead(nowMs), false);
-    if (nowMs % (slowRoundMs / 2) === 0) read();
+    if (nowMs % (slowPassMs / 2) === 0) read();
   }
 });
 
 for (const progress of [0, 2 ** 31 - 50]) {
-  test(`after a slow round from position ${progress}, long replies wait for the thread`, () => {
+  test(`after a slow pass from position ${progress}, long replies wait for the thread`, () => {
     const { pace, send, read } = start(progress);
     send(100, false);
     pace.isAhead(1);
-    send(roundBytesMax);
-    assert.equal(pace.isAhead(1 + slowRoundMs), false);
+    send(passBytesMax);
+    assert.equal(pace.isAhead(1 + slowPassMs), false);
     send(1);
-    assert.equal(pace.isAhead(2 + slowRoundMs), true);
+    assert.equal(pace.isAhead(2 + slowPassMs), true);
     read(100);
-    assert.equal(pace.isAhead(3 + slowRoundMs), false);
-    send(roundBytesMax + 1);
-    assert.equal(pace.isAhead(4 + slowRoundMs), true, 'the next round is paced from its start');
+    assert.equal(pace.isAhead(3 + slowPassMs), false);
+    send(passBytesMax + 1);
+    assert.equal(pace.isAhead(4 + slowPassMs), true, 'the next pass is paced from its start');
     read();
     pace.isAhead(2 * durationMs);
     send(100, false);
     pace.isAhead(2 * durationMs + 1);
-    send(roundBytesMax + 1);
+    send(passBytesMax + 1);
     assert.equal(pace.isAhead(2 * durationMs + 2), false, 'the thread has recovered');
   });
 }
 
 test('a standing queue of short replies does not keep long ones out', () => {
   const { pace, send, read } = start();
-  const queueBytes = 10 * roundBytesMax;
+  const queueBytes = 10 * passBytesMax;
   send(queueBytes, false);
   let count = 0;
   for (let step = 1; step <= 100; step++) {
-    const isLong = !pace.isAhead(step * slowRoundMs);
+    const isLong = !pace.isAhead(step * slowPassMs);
     send(queueBytes / 5, isLong);
     read(queueBytes / 5);
     if (isLong) count += 1;
