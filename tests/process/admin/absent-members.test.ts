@@ -41,6 +41,6 @@ test('a member with a certificate of another authority is named with that cause'
   configure(stranger, new TestAuthority().issue('zk2').settings('ssl.quorum.'));
   stranger.start();
   await untilCluster(url, ({ explanation }) =>
-    /The handshake with \S+ fails: CN=zk2: its certificate is not signed by/.test(explanation),
+    /The handshake with \S+ fails: its certificate is not signed by/.test(explanation),
   );
 });

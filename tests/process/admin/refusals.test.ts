@@ -74,7 +74,7 @@ test('status begins with the subtree whose hard quota refuses writes; a soft one
   assert.equal(code, 1);
   assert.match(
     stdout,
-    /^Writes were refused: \/hard has reached its hard quota, countHardLimit=1\./,
+    /^Writes were refused: \/hard would exceed its hard quota, countHardLimit=1\./,
   );
   assert.match(stdout, /refused a write .* raise the quota with setquota/s);
 });
@@ -92,7 +92,7 @@ test('status names the limits of ephemerals and of watches that a client has rea
   assert.match(stdout, /refused a watch .*: 127.0.0.1 has no room for more .*--sort watches/s);
 });
 
-test('only a visitor that may list sessions sees the subtree of a hard quota', async (t) => {
+test('only a visitor that may read a subtree sees it beside its hard quota', async (t) => {
   const { server, url } = await start(t, {
     ...superuserKey,
     enforceQuota: 'true',
@@ -100,11 +100,16 @@ test('only a visitor that may list sessions sees the subtree of a hard quota', a
     'enforce.auth.schemes': 'digest',
   });
   const input =
-    'addauth digest super:s3\ncreate /secret\nsetquota -B 1 /secret\nset /secret long\n';
+    'addauth digest super:s3\ncreate /secret x auth::cdrwa\nsetquota -B 1 /secret\nset /secret long\n';
   await runMeerkat(['shell', '--server', server.connectString], { input });
   const { refusals } = await untilCluster(url, (cluster) => 'refusals' in cluster);
   assert.equal(refusals?.[0]?.reason, 'byteHardLimit');
   assert.doesNotMatch(JSON.stringify(refusals), /secret/);
+  const ofUser = await request(`${url}/api/v1/cluster`, {
+    headers: { authorization: 'digest bob:b' },
+  });
+  assert.equal(ofUser.json<Cluster>().refusals?.length, 1);
+  assert.doesNotMatch(JSON.stringify(ofUser.json()), /secret/);
   const answer = await request(`${url}/api/v1/cluster`, { headers: asSuperuser });
   assert.equal(answer.json<Cluster>().refusals?.[0]?.path, '/secret');
 });

@@ -188,6 +188,6 @@ peerTest('the doctor finds a full log disk', ['overlay-root'], async () => {
     stdout,
     /^critical +log disk +the disk of dataLogDir is full. Free space on that disk/m,
   );
-  assert.match(stdout, /^critical +room +0 B free in \S*logs.* enlarge the disk/m);
+  assert.match(stdout, /^critical +room +0 B free in \S*logs.* enlarge it/m);
   assert.equal(code, 2);
 });

@@ -107,7 +107,7 @@ export const ClientRefusal = Type.Object({
     'Null for a write, for a limit of the whole member, and if the visitor may not list sessions',
   ),
   path: Type.Optional(
-    Type.String({ description: 'The subtree of a hard quota, if the visitor may list sessions' }),
+    Type.String({ description: 'The subtree of a hard quota, if the visitor may read it' }),
   ),
   members: Type.Array(Type.String(), { description: 'The names of the members that refused it' }),
   count: Type.Integer(),

@@ -89,12 +89,12 @@ function writeTexts({ reason, path, max = 0 }: ClientRefusal): Record<Language, 
   if (reason.endsWith('HardLimit'))
     return {
       en: [
-        `${path ?? 'a subtree'} has reached its hard quota, ${limit}`,
-        'Delete znodes there, or raise the quota with setquota in `meerkat shell`.',
+        `${path ?? 'a subtree'} would exceed its hard quota, ${limit}`,
+        'Store less there, or raise the quota with setquota in `meerkat shell`.',
       ],
       zh: [
-        `${path ?? '某个子树'} 已达到其硬配额 ${limit}`,
-        '请删除其中的节点，或在 `meerkat shell` 中用 setquota 调高配额。',
+        `${path ?? '某个子树'} 将超出其硬配额 ${limit}`,
+        '请减少其中的数据，或在 `meerkat shell` 中用 setquota 调高配额。',
       ],
     };
   if (reason === 'maxEphemeralsPerSession')
@@ -103,15 +103,13 @@ function writeTexts({ reason, path, max = 0 }: ClientRefusal): Record<Language, 
       zh: `某个会话已达到 ${limit}`,
     });
   if (!reason.startsWith('tree')) return undefined;
+  const size =
+    reason === 'treeBytes'
+      ? bytesText(max)
+      : `${countText(max)} ${reason === 'treeAcls' ? 'ACLs' : 'znodes'}`;
   return {
-    en: [
-      `the tree has reached its fixed limit, ${limit}`,
-      'Find data to delete with `meerkat sessions --by subtree`.',
-    ],
-    zh: [
-      `数据树已达到固定上限 ${limit}`,
-      '请用 `meerkat sessions --by subtree` 查找可删除的数据。',
-    ],
+    en: [`the tree has reached its fixed limit of ${size}`, 'Delete znodes.'],
+    zh: [`数据树已达到固定上限 ${size}`, '请删除节点。'],
   };
 }
 

@@ -166,6 +166,8 @@ export interface ServerLimits {
     readonly addressesMax: number;
     /** Number of those that the health names. */
     readonly namedMax: number;
+    /** Length of the path of a quota above which it is left out, characters. */
+    readonly pathLengthMax: number;
   };
   /** See `security/tls/expiry-rules.ts`. Times are in ms. */
   readonly expiry: {
@@ -471,7 +473,7 @@ export const serverLimits: ServerLimits = {
   ioExitTimeoutMs: 1000,
   peerTlsHandshakesPerAddressMax: 8,
   certificateCheckMs: 10_000,
-  refusals: { keptMs: 300_000, addressesMax: 16, namedMax: 3 },
+  refusals: { keptMs: 300_000, addressesMax: 16, namedMax: 3, pathLengthMax: 1000 },
   expiry: {
     dueShare: 0.1,
     dueMsMax: 30 * 86_400_000,

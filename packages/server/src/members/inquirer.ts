@@ -29,11 +29,8 @@ export class Inquirer {
 
   /** The members whose last inquiry was refused, has timed out or failed in its handshake. */
   silences(): Map<number, Silence> {
-    const silences = new Map<number, Silence>();
-    for (const [id, reason] of this.#failedHandshakes ?? [])
-      silences.set(id, { cause: 'handshake', reason });
-    for (const [id, { silence }] of this.#pools) if (silence) silences.set(id, { cause: silence });
-    return silences;
+    const pools = [...this.#pools];
+    return new Map(pools.flatMap(([id, { silence }]) => (silence ? [[id, silence]] : [])));
   }
 
   /** Returns the answer of member `id`. Never rejects. */
@@ -61,7 +58,7 @@ export class Inquirer {
     const { member } = this.#replica;
     if (member === null || pool.all.size >= serverLimits.inquiriesPerMemberMax) return null;
     const hello = encodeInquiryMessage(member.context.ensemble.myId);
-    const silences = new Set<Cause | undefined>();
+    const silences = new Map<Silence['cause'], Silence | undefined>();
     for (const { host, electionPort: port } of member.view.addressesOf(id)) {
       const inquiry = new Inquiry(this.#network, serverLimits.answerBytesMax);
       const target = { host, port, hello, claim: member.view.expectedServer(id) };
@@ -69,7 +66,8 @@ export class Inquirer {
       const isOpen = await new Promise<boolean>((resolve) => {
         inquiry.onOpened = () => resolve(true);
         inquiry.onClosed = (reason) => {
-          silences.add(silencesByReason.get(reason));
+          const silence = this.#silenceOf(id, reason);
+          silences.set(silence?.cause, silence);
           resolve(false);
         };
         inquiry.stream = this.#network.dial(target, serverLimits.inquiryDialMs, inquiry);
@@ -77,8 +75,16 @@ export class Inquirer {
       if (isOpen) return inquiry;
       pool.all.delete(inquiry);
     }
-    pool.silence = silences.size === 1 ? [...silences][0] : undefined;
+    pool.silence = silences.size === 1 ? [...silences.values()][0] : undefined;
     return null;
+  }
+
+  /** @param reason that of the end of a dial. Only a handshake ends it without an error code. */
+  #silenceOf(id: number, reason: string): Silence | undefined {
+    if (reason === 'ECONNREFUSED') return { cause: 'refused' };
+    if (reason === dialTimedOut) return { cause: 'silent' };
+    const failure = reason.startsWith('closed') ? this.#failedHandshakes?.get(id) : undefined;
+    return failure === undefined ? undefined : { cause: 'handshake', reason: failure };
   }
 
   /** Returns null if the answer is late, or the inquiry ends. */
@@ -97,7 +103,7 @@ export class Inquirer {
         clearTimeout(timer);
         pool.all.delete(inquiry);
         pool.idle.delete(inquiry);
-        pool.silence = isLate ? 'silent' : undefined;
+        pool.silence = isLate ? { cause: 'silent' } : undefined;
         resolve(null);
       };
       const onAnswer = (text: string): void => {
@@ -123,15 +129,8 @@ interface Pool {
   /** Those of them without a question. */
   readonly idle: Set<Inquiry>;
   pausedUntilMs: number;
-  silence?: Cause | undefined;
+  silence?: Silence | undefined;
 }
 
 /** The way in which a member has failed to answer. */
 export type Silence = Pick<Absence, 'cause' | 'reason'>;
-
-type Cause = NonNullable<Absence['cause']>;
-
-const silencesByReason = new Map<string, Cause>([
-  ['ECONNREFUSED', 'refused'],
-  [dialTimedOut, 'silent'],
-]);

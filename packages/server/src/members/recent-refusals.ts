@@ -80,8 +80,9 @@ export class RecentRefusals {
     return series.length === 0 ? [] : [[noteName, JSON.stringify(series)]];
   }
 
-  #addLimit({ key, ...fields }: ReachedLimit, address: string | null): void {
-    this.#add({ reason: key, address, ...fields });
+  #addLimit({ key, path, ...numbers }: ReachedLimit, address: string | null): void {
+    const isShort = path !== undefined && path.length <= serverLimits.refusals.pathLengthMax;
+    this.#add({ reason: key, address, ...numbers, ...(isShort && { path }) });
   }
 
   #add(cause: Cause): void {

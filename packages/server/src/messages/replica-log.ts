@@ -78,8 +78,8 @@ export function logReplica(log: Log, listener: ReplicaListener): ReplicaEvents {
     onSoftQuotaExceeded(path) {
       log.warnRateLimited('soft-quota', 'soft quota exceeded', { path });
     },
-    onWriteRefused(reason) {
-      log.warnRateLimited('write-refused', 'write rejected', { reason });
+    onWriteRefused(reason, limit) {
+      log.warnRateLimited(limit?.key ?? 'write-refused', 'write rejected', { reason });
     },
     signIns: logSignIns(log, (id) => listener.publicId(id)),
     ensemble: listener.ensemble,

@@ -188,10 +188,10 @@ function foundingOf(wait: LeaderWait, peers: PeerAddresses): NonNullable<Wait['f
 
 /**
  * Returns the election address of each voter that a member cannot dial, by id. Returns none if it
- * has heard of a leader, since it can then tell the cause itself.
+ * has heard of a leader or seems unlisted, since it can then tell the cause itself.
  */
 export function unreachedVoters(wait: LeaderWait | null | undefined): [number, string][] {
-  if (!wait) return [];
+  if (!wait || seemsUnlisted(wait)) return [];
   const having = (...findings: Finding[]): VoterContact[] =>
     wait.voters.filter((voter) => findings.includes(findingOf(voter, wait)));
   if (wait.leaderId !== null || having('leads', 'follows').length > 0) return [];

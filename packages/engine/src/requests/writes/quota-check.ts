@@ -59,7 +59,7 @@ export function exceedsQuota(
   const key = countHit === 'hard' ? 'countHardLimit' : 'byteHardLimit';
   const max = limits[key];
   state.onWriteRefused(
-    `${subtree} has reached its hard quota, ${key}=${max}. Delete znodes there, or raise it with setquota`,
+    `it would exceed the hard quota of ${subtree}, ${key}=${max}. Store less there, or raise it with setquota`,
     { key, max, path: subtree },
   );
   return true;

@@ -55,6 +55,11 @@ export class ClusterAnswers {
     return answerText(conf, this.#context.words);
   }
 
+  /** Those of `paths` that the visitor may see. */
+  visiblePaths(visitor: Visitor, paths: readonly string[]): string[] {
+    return paths.filter((path) => this.#context.access.maySeeZnode(visitor, path));
+  }
+
   /** The longest child list that needs attention; otherwise the longest. Null if all are short. */
   largestParent(visitor: Visitor): WideParent | null {
     const { access, replica } = this.#context;

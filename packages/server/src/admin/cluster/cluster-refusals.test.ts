@@ -2,6 +2,7 @@ import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import type { Cluster } from '@meerkat/api';
 import { findingText, healthFindings, summaryText } from '@meerkat/api/text';
+import type { ReplicaEvents } from '@meerkat/engine';
 import { serverLimits } from '../../base/limits.ts';
 import { type RefusalFields, silentLog } from '../../logging/log.ts';
 import { logRefusal } from '../../logging/security-events.ts';
@@ -78,6 +79,19 @@ test('many addresses take bounded memory, and do not displace the most frequent 
   assert.equal(reports().flatMap(refusalsOf).length, serverLimits.refusals.addressesMax);
   assert.equal(findings().length, serverLimits.refusals.namedMax);
   assert.match(findings()[0] ?? '', /10.0.0.7 has reached/);
+});
+
+test('each subtree at its hard quota is counted apart, and a long path is not kept', () => {
+  const record = new RecentRefusals({ monotonicMs: () => 0 });
+  const events = record.observe({ onWriteRefused() {} } as unknown as ReplicaEvents);
+  const long = `/${'x'.repeat(serverLimits.refusals.pathLengthMax)}`;
+  for (const path of ['/a', '/a', '/b', long])
+    events.onWriteRefused('', { key: 'countHardLimit', max: 1, path });
+  const all = clusterRefusals([{ name: 'zk1', texts: new Map(record.notes()) }]);
+  assert.deepEqual(
+    all.map(({ path, count }) => `${path} ${count}`),
+    ['/a 2', '/b 1', 'undefined 1'],
+  );
 });
 
 test('a member that reports no refusals, like ZooKeeper, adds none', () => {

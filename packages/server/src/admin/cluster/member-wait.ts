@@ -7,7 +7,7 @@ import type { Survey, SurveyedMember } from './survey.ts';
  * Explains why a member has no leader; null if it serves or does not tell. A member that reaches
  * nobody advises starting the others, so its own text is replaced if the survey shows them serving.
  *
- * @param lines those of the answering member
+ * @param lines those of the answering member, which count only if it serves
  */
 export function waitTextOf(
   { facts, members }: Survey,
@@ -15,10 +15,10 @@ export function waitTextOf(
   lines: QuorumConfig['members'],
 ): string | null {
   if (isServing(member.state)) return null;
-  const unreached = reportedUnreached(member).filter(([id]) =>
-    members.some((each) => each.id === id && isServing(each.state)),
-  );
-  if (unreached.length === 0 || member.id === facts.id) return reportedWait(member);
+  const serves = (id: number): boolean =>
+    members.some((each) => each.id === id && isServing(each.state));
+  const unreached = reportedUnreached(member).filter(([id]) => serves(id));
+  if (unreached.length === 0 || !serves(facts.id)) return reportedWait(member);
   const targets = unreached.map(([id, address]) => `server ${id} at ${address}`);
   const verb = targets.length > 1 ? 'serve' : 'serves';
   const cause = `Server ${member.id} cannot reach ${namesText(targets, 'en')}, which ${verb}.`;
@@ -34,5 +34,5 @@ export function waitTextOf(
   });
   if (others.length === 0) return `${cause} Check DNS and the firewalls between them.`;
   const those = others.length > 1 ? 'those lines' : 'that line';
-  return `${cause} Server ${facts.id} has ${namesText(others, 'en')}. Unless a proxy is between them, correct ${those} on server ${member.id}, and restart it.`;
+  return `${cause} Server ${facts.id} has ${namesText(others, 'en')}. If server ${member.id} is meant to have the same, correct ${those} there, and restart it.`;
 }

@@ -169,15 +169,20 @@ export class ClusterRoutes {
     return all.map((each) => (each.kind === 'client' ? { ...each, subject: null } : each));
   }
 
-  /** Only a visitor that may list the sessions learns the addresses and the subtrees. */
+  /** Only a visitor that may list the sessions learns the addresses, and the subtrees that it may see. */
   async #refusals({ members }: Survey, visitor: Visitor): Promise<ClientRefusal[]> {
     const all = clusterRefusals(members);
-    if (all.length === 0 || (await this.#maySeeClients(visitor))) return all;
-    return all.map((each) => {
-      const hidden = { ...each, address: null };
-      delete hidden.path;
-      return hidden;
-    });
+    if (all.length === 0) return all;
+    const paths = all.flatMap(({ path }) => path ?? []);
+    const isAdmitted = await this.#maySeeClients(visitor);
+    const visible = isAdmitted
+      ? await inTime(this.#admin.main.ask('visiblePaths', visitor, paths))
+      : null;
+    return all.map(({ path, address, ...rest }) => ({
+      ...rest,
+      address: isAdmitted ? address : null,
+      ...(path !== undefined && visible?.includes(path) && { path }),
+    }));
   }
 
   async #maySeeClients(visitor: Visitor): Promise<boolean> {

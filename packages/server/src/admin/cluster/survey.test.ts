@@ -379,7 +379,7 @@ test('a member that reaches nobody is not told to start members that serve', () 
       [1, 'zk1:2'],
       [2, 'zk9:2'],
     ]),
-    'Server 3 cannot reach server 1 at zk1:2 and server 2 at zk9:2, which serve. Server 1 has zk2:2 in its line server.2. Unless a proxy is between them, correct that line on server 3, and restart it.',
+    'Server 3 cannot reach server 1 at zk1:2 and server 2 at zk9:2, which serve. Server 1 has zk2:2 in its line server.2. If server 3 is meant to have the same, correct that line there, and restart it.',
   );
   const firewall =
     'Server 3 cannot reach server 1 at zk1:2, which serves. Check DNS and the firewalls between them.';
@@ -387,6 +387,7 @@ test('a member that reaches nobody is not told to start members that serve', () 
   const configurations = ['server.1=0.0.0.0:1:2\nserver.2=zk2:1:2\nserver.3=zk3:1:2'];
   assert.equal(waitOf(serving, [[1, 'zk1:2']], { configurations }), firewall);
   assert.match(waitOf(serving, [[1, 'zk1:7']], { configurations }) ?? '', /Server 1 has zk1:2 in/);
+  assert.equal(waitOf(['looking', 'leader', 'looking'], [[2, 'zk9:2']]), 'Start them.');
   assert.equal(waitOf(['looking', 'unreachable', 'looking'], [[2, 'zk9:2']]), 'Start them.');
 });
 

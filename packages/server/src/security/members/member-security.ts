@@ -45,7 +45,7 @@ export class MemberSecurity implements PeerSecurity {
   readonly sasl: MemberSasl | null;
   /** The members whose certificate had expired at the last dial, with its end in ms since 1970. */
   readonly expiredMembers: Map<number, number> = new Map();
-  /** The members whose last dial has failed in TLS or SASL, with the reason. */
+  /** The members whose last dial has failed for their certificate or in SASL, with the reason. */
   readonly failedHandshakes: Map<number, string> = new Map();
   /** The certificates of removed members. */
   readonly blocked: BlockedCertificates = new BlockedCertificates();
@@ -115,7 +115,7 @@ export class MemberSecurity implements PeerSecurity {
     if (expected.hosts.includes(host)) this.#pending.addKnown(link.address);
     this.#dialSteps(handshake, link, target, expected).then(
       () => {
-        if (expected.id !== null) this.failedHandshakes.delete(expected.id);
+        this.#noteOutcome(host, expected, null);
         this.#logLink(link, expected);
         onDone(this.#release(handshake, link));
       },
@@ -123,7 +123,7 @@ export class MemberSecurity implements PeerSecurity {
         handshake.abort(message);
         if (handshake.isCancelled) return;
         const member = expected.hosts.length > 0 ? expected.id : 'others';
-        if (typeof member === 'number') this.failedHandshakes.set(member, message);
+        this.#noteOutcome(host, expected, link.stage === 'sasl' ? 'SASL fails' : link.refusal);
         this.#log.warnRateLimited(
           `peer not connected ${member} ${link.stage}`,
           `cannot connect to ${describeServer(expected)} at ${bracketed(host)}:${port}: ${message}`,
@@ -135,6 +135,13 @@ export class MemberSecurity implements PeerSecurity {
   close(): void {
     this.#pending.close();
     this.#tlsDeadlines.clear();
+  }
+
+  /** The host may come from a hello, and then says nothing about the member. */
+  #noteOutcome(host: string, { id, hosts }: ExpectedServer, failure: string | null): void {
+    if (id === null || !hosts.includes(host)) return;
+    if (failure === null) this.failedHandshakes.delete(id);
+    else this.failedHandshakes.set(id, failure);
   }
 
   /** Returns false if the peer closes without a byte, as health checks do. */
@@ -203,7 +210,10 @@ export class MemberSecurity implements PeerSecurity {
       link.isTls = true;
       await this.#startTls(handshake, link, this.tls, expected.id);
       const refusal = this.#refusalOf(link, expected);
-      if (refusal !== null) throw new Error(refusal);
+      if (refusal !== null) {
+        link.refusal = 'its certificate lacks the host or name of that member';
+        throw new Error(refusal);
+      }
     }
     if (hello !== undefined) handshake.write(hello);
     if (this.sasl === null || !this.#config.learnerRequireSasl) return;
@@ -243,6 +253,7 @@ export class MemberSecurity implements PeerSecurity {
       else this.expiredMembers.delete(dialledId);
     }
     if (refusal === null) return this.#requireUnblocked(handshake, certificate);
+    link.refusal = refusal.reason;
     throw new Error(
       certificate === null ? refusal.reason : `${certificate.subject}: ${refusal.reason}`,
     );
@@ -297,6 +308,8 @@ class Link {
   readonly address: string;
   readonly protocol: PeerProtocol;
   readonly direction: 'accepted' | 'dialled';
+  /** The reason for which its certificate was refused. Any visitor may see it, so it has no name. */
+  refusal: string | null = null;
   /** Failures are logged once a minute for each stage. */
   stage: 'new' | 'tls' | 'certificate' | 'hello' | 'sasl' = 'new';
   isTls = false;
