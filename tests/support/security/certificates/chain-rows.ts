@@ -360,10 +360,7 @@ const names: readonly Row[] = [
         },
       ),
   },
-  {
-    ...nameRow('two wildcards', 'a.b.example', false, { hosts: ['*.*.example'] }),
-    java: 'accepts',
-  },
+  nameRow('two wildcards', 'a.b.example', false, { hosts: ['*.*.example'] }),
 ];
 
 /** The rows about the certificates of peers. They need only OpenSSL. */

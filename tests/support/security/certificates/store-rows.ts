@@ -44,7 +44,7 @@ export const opensslStoreRows: readonly Row[] = [
     make: () => encryptedPem('pkcs8 -topk8 -v2 camellia256'),
     java: 'refuses',
   },
-  { name: 'a PEM key with AES', make: () => encryptedPem('pkcs8 -topk8'), java: 'refuses' },
+  { name: 'a PEM key with AES', make: () => encryptedPem('pkcs8 -topk8') },
   {
     name: "a PEM key in OpenSSL's old format",
     make: () => encryptedPem('ec -aes128'),
