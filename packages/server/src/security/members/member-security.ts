@@ -308,7 +308,7 @@ class Link {
   readonly address: string;
   readonly protocol: PeerProtocol;
   readonly direction: 'accepted' | 'dialled';
-  /** The reason for which its certificate was refused. Any visitor may see it, so it has no name. */
+  /** Why its certificate was refused. Any visitor may see the text, so it has no names. */
   refusal: string | null = null;
   /** Failures are logged once a minute for each stage. */
   stage: 'new' | 'tls' | 'certificate' | 'hello' | 'sasl' = 'new';
