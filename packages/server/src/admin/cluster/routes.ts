@@ -169,7 +169,7 @@ export class ClusterRoutes {
     return all.map((each) => (each.kind === 'client' ? { ...each, subject: null } : each));
   }
 
-  /** Only a visitor that may list the sessions learns the addresses, and the subtrees that it may see. */
+  /** Only a visitor that may list the sessions learns addresses, and paths that it may read. */
   async #refusals({ members }: Survey, visitor: Visitor): Promise<ClientRefusal[]> {
     const all = clusterRefusals(members);
     if (all.length === 0) return all;
