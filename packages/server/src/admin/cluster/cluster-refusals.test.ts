@@ -2,7 +2,7 @@ import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import type { Cluster } from '@meerkat/api';
 import { findingText, healthFindings, summaryText } from '@meerkat/api/text';
-import type { ReplicaEvents } from '@meerkat/engine';
+import type { ReachedLimit, ReplicaEvents } from '@meerkat/engine';
 import { serverLimits } from '../../base/limits.ts';
 import { type RefusalFields, silentLog } from '../../logging/log.ts';
 import { logRefusal } from '../../logging/security-events.ts';
@@ -92,6 +92,19 @@ test('each subtree at its hard quota is counted apart, and a long path is not ke
     all.map(({ path, count }) => `${path} ${count}`),
     ['/a 2', '/b 1', 'undefined 1'],
   );
+});
+
+test('a fixed limit of the tree is the headline, with its unit', () => {
+  const headlineOf = (limit: ReachedLimit) => {
+    const record = new RecentRefusals({ monotonicMs: () => 0 });
+    record.observe({ onWriteRefused() {} } as unknown as ReplicaEvents).onWriteRefused('', limit);
+    const refusals = clusterRefusals([{ name: 'zk1', texts: new Map(record.notes()) }]);
+    const health = { state: 'standalone', level: 'ok' };
+    return summaryText({ health, members: [], refusals } as unknown as Cluster, 'en').headline;
+  };
+  assert.match(headlineOf({ key: 'treeBytes', max: 2e9 }), /^Writes were refused: .* of 2 GB\./);
+  assert.match(headlineOf({ key: 'treeZnodes', max: 90 }), /fixed limit of 90 znodes\./);
+  assert.match(headlineOf({ key: 'treeAcls', max: 60 }), /fixed limit of 60 ACLs\./);
 });
 
 test('a member that reports no refusals, like ZooKeeper, adds none', () => {
