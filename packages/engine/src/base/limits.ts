@@ -579,10 +579,13 @@ export const crowdLimits = {
   crowdMsMax: 4000,
   /** The gap after which a crowd is a new one. Its waves are a third of a timeout apart. */
   gapMsMax: 15_000,
-  /** kazoo's pauses outlast a timeout after a crowd of this length, and grow with the rest. */
-  pause: { afterMs: 30_000, growth: 2, msMax: 60_000 },
+  /**
+   * kazoo's pauses outlast a timeout after a crowd of `afterMs`, and grow with the rest. Java's
+   * client is back within `lateMsMin` after the crowd.
+   */
+  pause: { afterMs: 30_000, growth: 2, msMax: 60_000, lateMsMin: 5000 },
   /** The longest time that a silent session lives beyond its timeout. */
-  graceMsMax: 120_000,
+  graceMsMax: 300_000,
 } as const;
 
 /** Limits for a change between public and secret session passwords. */

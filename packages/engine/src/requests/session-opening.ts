@@ -150,8 +150,10 @@ export class SessionOpening {
 
   /** @param session the one whose password the client has shown */
   #countReturn({ admissionMs }: ClientConnection, session: Session | undefined): void {
-    if (session?.closing === false)
-      this.#state.sessions.crowd.onResumed(admissionMs, this.#host.clock.nowMs);
+    if (session?.closing !== false) return;
+    const { crowd } = this.#state.sessions;
+    crowd.onWaited(admissionMs, this.#host.clock.nowMs);
+    crowd.onReturned(session.heardMs, this.#host.clock.nowMs);
   }
 
   #answerExpired(connection: ClientConnection): void {

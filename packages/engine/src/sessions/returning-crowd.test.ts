@@ -12,10 +12,12 @@ interface Returns {
   readonly untilMs: number;
   /** Whether the session is older than the leader, which has then never heard its client. */
   readonly isInherited?: boolean;
+  /** A client that returns after the crowd: when, and when it was last heard. */
+  readonly last?: { readonly atMs: number; readonly heardMs: number };
 }
 
 /** Returns when a session expires that is silent from the time 0 on, while others return. */
-function expiryMs({ everyMs, waitedMs, untilMs, isInherited }: Returns): number {
+function expiryMs({ everyMs, waitedMs, untilMs, isInherited, last }: Returns): number {
   const table = new SessionTable(tickMs);
   let hasEnded = false;
   const expirer = new SessionExpirer(table, beatMs, () => {
@@ -25,7 +27,8 @@ function expiryMs({ everyMs, waitedMs, untilMs, isInherited }: Returns): number 
   expirer.start(0);
   if (!isInherited) table.create(timeoutMs, 0);
   for (let nowMs = 0; ; nowMs += beatMs) {
-    if (nowMs <= untilMs && nowMs % everyMs === 0) table.crowd.onResumed(waitedMs, nowMs);
+    if (nowMs <= untilMs && nowMs % everyMs === 0) table.crowd.onWaited(waitedMs, nowMs);
+    if (nowMs === last?.atMs) table.crowd.onReturned(last.heardMs, nowMs);
     expirer.beat(nowMs);
     if (hasEnded) return nowMs;
   }
@@ -36,16 +39,31 @@ test('a silent session gets its timeout from the end of a crowd that has waited'
   assert.equal(endMs, 30_000 + timeoutMs + tickMs);
 });
 
-test('after a long crowd, a silent session also gets the pause that kazoo has reached', () => {
-  const endMsAfter = (untilMs: number) => expiryMs({ everyMs: 200, waitedMs: 1000, untilMs });
+test('if a client returns late from a long crowd, the others get the pause of kazoo', () => {
+  const endMsAfter = (untilMs: number) => {
+    const last = { atMs: untilMs + 6000, heardMs: Number.NaN };
+    return expiryMs({ everyMs: 200, waitedMs: 1000, untilMs, last });
+  };
   assert.ok(endMsAfter(50_000) >= 50_000 + 35_000 + timeoutMs);
   assert.ok(endMsAfter(50_000) <= 50_000 + 40_000 + timeoutMs + tickMs);
-  assert.equal(endMsAfter(64_000), crowdLimits.graceMsMax + timeoutMs + tickMs);
+  assert.equal(endMsAfter(100_000), 160_000 + timeoutMs + tickMs);
+  assert.equal(endMsAfter(280_000), crowdLimits.graceMsMax + timeoutMs + tickMs);
+});
+
+test('a long crowd whose clients do not pause delays no expiry beyond its end', () => {
+  for (const last of [
+    { atMs: 74_000, heardMs: 0 },
+    { atMs: 78_000, heardMs: 77_000 },
+  ]) {
+    const endMs = expiryMs({ everyMs: 200, waitedMs: 1000, untilMs: 70_000, last });
+    assert.equal(endMs, 70_000 + timeoutMs + tickMs);
+  }
 });
 
 test('a short crowd does not end the grace of a long one', () => {
   const { crowd } = new SessionTable(tickMs);
   for (let nowMs = 0; nowMs <= 60_000; nowMs += 5000) crowd.onReported(nowMs);
+  crowd.onReturned(0, 66_000);
   crowd.onReported(80_000);
   assert.equal(crowd.untilMs, 120_000);
 });
@@ -53,6 +71,7 @@ test('a short crowd does not end the grace of a long one', () => {
 test('two short crowds are not a long one', () => {
   const { crowd } = new SessionTable(tickMs);
   for (const nowMs of [0, 5000, 70_000, 75_000]) crowd.onReported(nowMs);
+  crowd.onReturned(0, 81_000);
   assert.equal(crowd.untilMs, 75_000);
 });
 

@@ -8,6 +8,10 @@ import { crowdLimits } from '../base/limits.ts';
  * Only clients that have waited and then resumed a session count, and only more than two in a
  * second. So neither a flood of anonymous connections nor a single slow client delays an expiry,
  * and nor does a member that keeps up.
+ *
+ * kazoo doubles its pause after each round of failed attempts, so after a long crowd it comes back
+ * much later than the others. The leader cannot tell such a client from a dead one. It waits for
+ * those pauses only if a client has come back late.
  */
 export class ReturningCrowd {
   /** Monotonic time, ms. */
@@ -16,22 +20,30 @@ export class ReturningCrowd {
   #countedUntilMs = Number.NEGATIVE_INFINITY;
   /** When the last crowd was first seen. */
   #sinceMs = 0;
-  /**
-   * Until when clients of the last crowd may not have tried again. kazoo doubles its pause after
-   * each round of failed attempts, so after a long crowd it comes back much later than the others.
-   */
+  /** The end of the longest pause that kazoo can have reached in a crowd. */
+  #pausedUntilMs = Number.NEGATIVE_INFINITY;
+  /** Until when clients of the last crowd may not have tried again. */
   untilMs: number = Number.NEGATIVE_INFINITY;
 
   /**
    * Counts a client that has shown the password of a live session to this member.
    * @param waitedMs the time that its connection has waited for this member
    */
-  onResumed(waitedMs: number, nowMs: number): void {
+  onWaited(waitedMs: number, nowMs: number): void {
     const { waitedMsMin, countedMs, crowdMsMin, crowdMsMax } = crowdLimits;
     if (waitedMs < waitedMsMin) return;
     const aheadMs = Math.max(0, this.#countedUntilMs - nowMs) + countedMs;
     this.#countedUntilMs = nowMs + Math.min(aheadMs, crowdMsMax);
     if (aheadMs >= crowdMsMin) this.#see(nowMs);
+  }
+
+  /**
+   * Notes that a client has resumed its session, at this member or at a learner of it.
+   * @param heardMs see `Session.heardMs`
+   */
+  onReturned(heardMs: number, nowMs: number): void {
+    const isLate = nowMs - this.seenMs >= crowdLimits.pause.lateMsMin && !(heardMs > this.seenMs);
+    if (isLate) this.untilMs = Math.max(this.untilMs, this.#pausedUntilMs);
   }
 
   /** Notes that a learner of this member has a crowd. */
@@ -44,6 +56,7 @@ export class ReturningCrowd {
     this.seenMs = nowMs;
     const { afterMs, growth, msMax } = crowdLimits.pause;
     const pauseMs = Math.min(growth * Math.max(0, nowMs - this.#sinceMs - afterMs), msMax);
-    this.untilMs = Math.max(this.untilMs, nowMs + pauseMs);
+    this.#pausedUntilMs = Math.max(this.#pausedUntilMs, nowMs + pauseMs);
+    this.untilMs = Math.max(this.untilMs, nowMs);
   }
 }

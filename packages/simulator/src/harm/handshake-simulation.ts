@@ -66,9 +66,7 @@ export class HandshakeSimulation extends EnsembleWorld {
     this.#untilServing(open);
     const beganMs = this.nowMs();
     const returnMs = this.#untilAllReturn(name);
-    // After a crowd of over half a minute, the leader also waits for the pauses of kazoo.
-    const pauseMs = Math.min(2 * Math.max(0, returnMs - 30_000), 60_000);
-    const sinceMs = kind === 'slow' ? this.nowMs() + pauseMs : beganMs;
+    const sinceMs = kind === 'slow' ? this.nowMs() : beganMs;
     // A learner reports with the next round, and an observer's master with the one after that.
     const reportMs = kind === 'slow' ? this.tickTimeMs : 0;
     this.#untilExpired(name, sinceMs + reportMs + deadTimeoutMs + this.tickTimeMs + commitMs);
