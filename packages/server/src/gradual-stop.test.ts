@@ -85,6 +85,34 @@ test('slow members get no more clients than they answer within an attempt of Jav
   }
 });
 
+test('members that serve their newest client first starve none for an attempt of Java', () => {
+  const clock = new ManualClock();
+  const waiting: { client: number; sinceMs: number }[] = [];
+  const moved = new Set<number>();
+  let [longestMs, isStopped] = [0, false];
+  const member = {
+    seesMoves: () => true,
+    stopReading: () => {},
+    hasPendingWrites: () => false,
+    close: (client: number) => void waiting.push({ client, sinceMs: clock.monotonicMs() + 500 }),
+    hasMoved: (client: number) => moved.has(client),
+    hasEnded: () => false,
+    timeoutMsOf: () => 10_000,
+    onStep: (isLast: boolean) => {
+      isStopped = isLast;
+    },
+  };
+  new GradualStop(clock, member, [...Array(7000).keys()]).onTimer();
+  while (!isStopped) {
+    clock.advance(3);
+    const at = waiting.findLastIndex(({ sinceMs }) => sinceMs <= clock.monotonicMs());
+    for (const { client } of at === -1 ? [] : waiting.splice(at, 1)) moved.add(client);
+    longestMs = Math.max(longestMs, clock.monotonicMs() - (waiting[0]?.sinceMs ?? Infinity));
+  }
+  assert.ok(moved.size > 6500, `${moved.size} have moved`);
+  assert.ok(longestMs < 10_000 / 3, `${longestMs} ms`);
+});
+
 test('clients with long sessions move faster to members that are slow to answer', () => {
   const tookMsWith = (timeoutMs: number) =>
     stop(7000, { admitMs: 10, delayMs: 1000, timeoutMs }).tookMs;

@@ -16,7 +16,7 @@ export class GradualStop<Client> implements TimerListener {
   readonly #host: StoppingMember<Client>;
   /** The clients that are still served. The next one is last. */
   readonly #served: Client[];
-  /** With the time since which no request is read. */
+  /** With the time since which no request is read, oldest first. */
   readonly #underWay = new Map<Client, { readonly sinceMs: number; isClosed: boolean }>();
   /** The times of the latest moves, oldest first. */
   #movesMs: number[] = [];
@@ -41,7 +41,7 @@ export class GradualStop<Client> implements TimerListener {
   onTimer(): void {
     const nowMs = this.#clock.monotonicMs();
     this.#followMoves(nowMs);
-    const room = Math.max(this.#underWayMin, this.#movesMs.length) - this.#underWay.size;
+    const room = this.#underWayMax(nowMs) - this.#underWay.size;
     const isLate = nowMs >= Math.min(this.#endMs, this.#lastMoveMs + this.#patienceMs);
     const areFew = this.#served.length + this.#underWay.size <= gradualStop.lastClientsMax;
     if (areFew || this.#served.length <= room || isLate || !this.#host.seesMoves())
@@ -53,6 +53,16 @@ export class GradualStop<Client> implements TimerListener {
     this.#closeAnswered(nowMs);
     this.#host.onStep(false);
     this.#clock.startTimer(gradualStop.stepMs, this, 0);
+  }
+
+  /**
+   * A long queue serves its newest clients first, so it can starve one while the average is good.
+   * The queue gets the time to empty before that client's attempt fails.
+   */
+  #underWayMax(nowMs: number): number {
+    const [oldest] = this.#underWay.values();
+    const isStarving = oldest !== undefined && nowMs - oldest.sinceMs > gradualStop.slowMoveMs;
+    return Math.max(this.#underWayMin, isStarving ? 0 : this.#movesMs.length);
   }
 
   /** The time without a move after which the member stops. */

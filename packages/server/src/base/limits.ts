@@ -286,6 +286,8 @@ export interface ServerLimits {
       readonly least: number;
       readonly most: number;
     };
+    /** While a move has taken longer than this, only the least number may be under way, ms. */
+    readonly slowMoveMs: number;
     /** The wait for the pending writes of a client; for its move, and for any move; for all. */
     readonly answerMsMax: number;
     readonly moveMsMax: number;
@@ -532,6 +534,7 @@ export const serverLimits: ServerLimits = {
     underWayMin: 32,
     underWayShare: { share: 1 / 150, countMax: 128 },
     windowMs: { timeoutShare: 0.12, least: 1200, most: 2500 },
+    slowMoveMs: 2500,
     answerMsMax: 500,
     moveMsMax: 5000,
     durationMsMax: 300_000,
