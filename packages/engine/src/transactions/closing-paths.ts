@@ -31,10 +31,10 @@ export function writePaths<Ephemeral>(
   const start = context.writer.length;
   if (writeWhileRoom(context, ephemerals, source) === ephemerals.length) return [];
   context.writer.length = start;
-  const { firsts, others } = firstOfEachParent(ephemerals, source);
-  const count = writeWhileRoom(context, [...firsts, ...others], source);
+  const firsts = firstOfEachParent(ephemerals, source);
+  const count = writeWhileRoom(context, beginningWith(firsts, ephemerals), source);
   // A path longer than a transaction is left out: no such znode can have been created.
-  return firsts.slice(Math.max(1, count));
+  return [...firsts].slice(Math.max(1, count));
 }
 
 /**
@@ -43,7 +43,7 @@ export function writePaths<Ephemeral>(
  */
 function writeWhileRoom<Ephemeral>(
   { writer, lengthMax }: Pick<WriteContext, 'writer' | 'lengthMax'>,
-  ephemerals: readonly Ephemeral[],
+  ephemerals: Iterable<Ephemeral>,
   source: PathSource<Ephemeral>,
 ): number {
   const countAt = writer.reserve(4);
@@ -64,15 +64,17 @@ function writeWhileRoom<Ephemeral>(
 function firstOfEachParent<Ephemeral>(
   ephemerals: readonly Ephemeral[],
   source: PathSource<Ephemeral>,
-): { firsts: Ephemeral[]; others: Ephemeral[] } {
-  const parents = new Set<number | string>();
-  const firsts: Ephemeral[] = [];
-  const others: Ephemeral[] = [];
+): Set<Ephemeral> {
+  const firsts = new Map<number | string, Ephemeral>();
   for (const ephemeral of ephemerals) {
     const parent = source.parentOf(ephemeral);
-    if (parents.has(parent)) others.push(ephemeral);
-    else firsts.push(ephemeral);
-    parents.add(parent);
+    if (!firsts.has(parent)) firsts.set(parent, ephemeral);
   }
-  return { firsts, others };
+  return new Set(firsts.values());
+}
+
+/** Yields `firsts`, and then the rest of `all`. A copy could take tens of megabytes. */
+function* beginningWith<Item>(firsts: ReadonlySet<Item>, all: readonly Item[]): Generator<Item> {
+  yield* firsts;
+  for (const item of all) if (!firsts.has(item)) yield item;
 }

@@ -91,8 +91,10 @@ export class OwnedNodes {
 
   /** Returns the znodes, oldest first. */
   toArray(): NodeId[] {
-    const nodes: NodeId[] = [];
-    for (let node = this.#head; node !== noNode; node = this.after(node)) nodes.push(node);
+    // An array that grows leaves twice its size as garbage, which a full member has no room for.
+    const nodes = new Array<NodeId>(this.#count);
+    for (let at = 0, node = this.#head; node !== noNode; node = this.after(node))
+      nodes[at++] = node;
     return nodes;
   }
 }
