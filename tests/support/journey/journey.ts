@@ -348,11 +348,24 @@ export class Journey {
     for (const id of [6, 7]) await this.join(script.replace('zk6', `zk${id}`), id);
     await this.untilHealthy([2, 3, 5, 6, 7]);
     await this.#askWriter('move');
+    await this.#untilPasswordsHaveChanged(2);
     await this.checkWrites(1);
     const { disconnects } = await this.#askWriter('resume');
     await this.restart([2, 3, 5]);
     await this.restartAtOnce([2, 3, 5]);
     assert.equal((await this.#askWriter('resume')).disconnects, disconnects);
+  }
+
+  /** Each removed member makes the clients reconnect once. Those changes follow one another. */
+  async #untilPasswordsHaveChanged(id: number): Promise<void> {
+    const hasEnded = () => {
+      const lines = readFileSync(this.machines.path(id, 'run/meerkat.log'), 'utf8').split('\n');
+      const last = lines.findLast((line) => line.includes('secret passwords"'));
+      if (last === undefined) return true;
+      const { msg, time } = JSON.parse(last) as { msg: string; time: number };
+      return msg.startsWith('sessions have') && Date.now() - time > 5000;
+    };
+    await until('the passwords have changed', hasEnded, { deadlineMs: 180_000 });
   }
 
   /** Lets observer 6 vote, and makes it an observer again. */
