@@ -1,33 +1,32 @@
 import assert from 'node:assert/strict';
+import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
-import { type ProgramResult, runProgram } from '../../harness/child-processes.ts';
-import { runnersPath } from '../../harness/paths.ts';
+import { runProgram } from '../../harness/child-processes.ts';
+import { runnersPath, temporaryDirectory } from '../../harness/paths.ts';
 import { peerTest } from '../../harness/peers.ts';
 
 /* Runs `tests/runners/kit.mjs` with other test runners than node:test. */
 
 peerTest('the test kit works with Vitest', ['vitest'], async () => {
-  assertPassed(await run('vitest/vitest.mjs', ['run', '--root', runnersPath, '--reporter=json']));
+  await assertPasses('vitest/vitest.mjs', ['run', '--root', runnersPath, '--reporter=json']);
 });
 
 peerTest('the test kit works with Jest', ['jest'], async () => {
   const modules = { NODE_OPTIONS: '--experimental-vm-modules' };
   const config = ['--config', join(runnersPath, 'jest.config.json')];
-  assertPassed(await run('jest/bin/jest.js', [...config, '--json'], modules));
+  await assertPasses('jest/bin/jest.js', [...config, '--json'], modules);
 });
 
-function run(
-  program: string,
-  args: string[],
-  env: Record<string, string> = {},
-): Promise<ProgramResult> {
+/** Both runners write the same summary. */
+async function assertPasses(program: string, args: string[], env: Record<string, string> = {}) {
   const path = join(runnersPath, 'node_modules', program);
-  return runProgram(process.execPath, [path, ...args], { cwd: runnersPath, env });
-}
-
-/** Both runners print the same summary. */
-function assertPassed({ code, stdout, stderr }: ProgramResult): void {
+  const summary = join(temporaryDirectory('runner'), 'summary.json');
+  const { code, stdout, stderr } = await runProgram(
+    process.execPath,
+    [path, ...args, `--outputFile=${summary}`],
+    { cwd: runnersPath, env },
+  );
   assert.equal(code, 0, `${stdout}${stderr}`);
-  const { numPassedTests, numTotalTests } = JSON.parse(stdout) as Record<string, number>;
-  assert.deepEqual([numPassedTests, numTotalTests], [2, 2]);
+  const counts = JSON.parse(readFileSync(summary, 'utf8')) as Record<string, number>;
+  assert.deepEqual([counts.numPassedTests, counts.numTotalTests], [2, 2]);
 }
