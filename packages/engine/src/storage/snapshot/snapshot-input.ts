@@ -71,8 +71,10 @@ export class SnapshotInput {
     this.#base += this.position;
     this.position = 0;
     this.#summed = 0;
-    if (isSmall || count > this.bytes.length) this.#grow(Math.max(count, this.#windowBytes));
+    if (isSmall) this.#grow();
     while (this.#filled < count) {
+      // The count may come from a damaged length, so the window grows only with what the file has.
+      if (this.#filled === this.bytes.length) this.#grow();
       const read = this.#file.read(this.bytes, this.#filled, this.bytes.length - this.#filled);
       if (read === 0) return false;
       this.#filled += read;
@@ -113,8 +115,8 @@ export class SnapshotInput {
     this.#summed = position;
   }
 
-  #grow(count: number): void {
-    const grown = new Uint8Array(Math.max(count, 2 * this.bytes.length));
+  #grow(): void {
+    const grown = new Uint8Array(Math.max(this.#windowBytes, 2 * this.bytes.length));
     grown.set(this.bytes.subarray(0, this.#filled));
     this.bytes = grown;
     this.view = new DataView(grown.buffer);
