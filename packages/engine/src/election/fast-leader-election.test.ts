@@ -621,6 +621,14 @@ test('a member joins the leader that it has left as silent at once if that was e
   assert.equal(one.elected, `${following} 3 @2 by 1,3`);
 });
 
+test('after a long partition, a member joins its former leader whichever vote comes first', () => {
+  const one = member(1, { ...fresh, silentLeader: 3 });
+  one.clock.advance(5000);
+  one.hear(2, { state: following, leader: 3, electionEpoch: 0 });
+  one.hear(3, { state: leading, electionEpoch: 0 });
+  assert.equal(one.election.state, following);
+});
+
 test('a failed leader does not name itself to an observer, which may vote by another list', () => {
   const failed = member(3, { ...fresh, reserve: 'failedLeader' });
   failed.hear(2, {}).takeSent();

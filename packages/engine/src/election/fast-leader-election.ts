@@ -59,6 +59,8 @@ export class FastLeaderElection implements TimerListener {
   readonly #ignored = new Set<number>();
   /** Doubles with each repeated vote, also beyond the longest wait, so that it shows lateness. */
   #intervalMs = 0;
+  /** Whether this round has been late. A settled member's vote can shorten the interval again. */
+  #wasLate = false;
   #timer = 0;
   readonly #lateTimer: LateTimer;
 
@@ -122,6 +124,7 @@ export class FastLeaderElection implements TimerListener {
     this.#ignored.clear();
     this.#recentAnswers.clear();
     this.#intervalMs = this.#timing.notificationIntervalMinMs;
+    this.#wasLate = false;
     this.#proposal = initialCandidate(this.#myId, this.#view, standing);
     this.#waitForVotes();
     this.#sendProposal();
@@ -252,6 +255,7 @@ export class FastLeaderElection implements TimerListener {
     if (this.#outputs.hasEmptyQueue()) this.#sendProposal();
     else this.#outputs.connectAll();
     this.#intervalMs *= 2;
+    this.#wasLate ||= this.#isLate;
     // Without messages, only the oracle can have changed its answer.
     const tracker = this.#trackerOfProposal();
     if (this.#hasOwnVote() && this.#isQuorum(tracker)) this.#elect(tracker);
@@ -366,7 +370,7 @@ export class FastLeaderElection implements TimerListener {
     const { currentEpoch, silentLeader } = this.#candidateState;
     const isLeft = vote.leader === silentLeader && vote.electionEpoch < this.#electionEpoch;
     // Its other followers are about to give up too. They would take turns, and never elect another.
-    if (isLeft && !this.#isLate) return false;
+    if (isLeft && !this.#wasLate) return false;
     const supporters = supportersOf(vote, votes, {
       myId: this.#myId,
       view: this.#view,

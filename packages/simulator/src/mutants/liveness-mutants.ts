@@ -225,7 +225,7 @@ export const livenessMutants: readonly Mutant[] = [
       test: 'a follower gives the others time to leave a silent leader too, before it joins that again',
     },
     file: 'engine/election/fast-leader-election.js',
-    find: 'isLeft && !this.#isLate',
+    find: 'isLeft && !this.#wasLate',
     replace: 'false',
     isOfLiveness,
   },
