@@ -3,8 +3,8 @@
 // no switches, and a fault adds a few kilobytes instead of another bundle.
 import { readFileSync, realpathSync } from 'node:fs';
 import { basename, join } from 'node:path';
-import { compiledPathOf, mutate } from '#packages/simulator/dist/mutants/mutant.js';
 import { mutants } from '#packages/simulator/dist/mutants/mutants.js';
+import { compiledPathOf, mutate } from '#packages/simulator/dist/mutants/mutation.js';
 import { root } from '../shared/set-up.mjs';
 
 /**

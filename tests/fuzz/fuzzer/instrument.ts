@@ -1,6 +1,6 @@
-/** Module hooks (`module.register`) that make the packages report their branches to coverage.ts. */
+/** A module hook that makes the packages report their branches to coverage.ts. */
 import { createHash } from 'node:crypto';
-import type { InitializeHook, LoadHook } from 'node:module';
+import { registerHooks } from 'node:module';
 import { type AnyNode, parse } from 'acorn';
 
 /** A change to a compiled file, with which a test checks that the fuzzer finds faults. */
@@ -11,17 +11,21 @@ export interface PlantedFault {
   readonly replace: string;
 }
 
-let faults: readonly PlantedFault[] = [];
+/** Instruments the packages that this thread loads from now on. */
+export function instrumentPackages(faults: readonly PlantedFault[]): void {
+  registerHooks({
+    load(url, context, next) {
+      const loaded = next(url, context);
+      const path = /\/packages\/((?!simulator)[\w-]+\/dist\/.*)/.exec(url)?.[1];
+      if (path === undefined || loaded.format !== 'module') return loaded;
+      const source = Buffer.from(loaded.source as Uint8Array).toString();
+      return { ...loaded, source: changed(path, source, faults) };
+    },
+  });
+}
 
-export const initialize: InitializeHook<readonly PlantedFault[]> = (planted) => {
-  faults = planted;
-};
-
-export const load: LoadHook = async (url, context, next) => {
-  const loaded = await next(url, context);
-  const path = /\/packages\/((?!simulator)[\w-]+\/dist\/.*)/.exec(url)?.[1];
-  if (path === undefined || loaded.format !== 'module') return loaded;
-  let source = Buffer.from(loaded.source as Uint8Array).toString();
+function changed(path: string, original: string, faults: readonly PlantedFault[]): string {
+  let source = original;
   for (const { find, replace } of faults.filter(({ file }) => path.endsWith(file))) {
     if (!source.includes(find)) throw new Error(`Cannot plant a fault: ${path} lacks "${find}"`);
     source = source.replace(find, replace);
@@ -30,8 +34,8 @@ export const load: LoadHook = async (url, context, next) => {
   const firstBranch = createHash('sha1').update(path).digest().readUIntBE(0, 3);
   const coverage = JSON.stringify(new URL('coverage.js', import.meta.url));
   const header = `import { onBranch as $branch } from ${coverage};`;
-  return { ...loaded, source: header + instrument(source, firstBranch) };
-};
+  return header + instrument(source, firstBranch);
+}
 
 /**
  * Passes every condition through `$branch`, and calls it at the start of every block and case.

@@ -1,12 +1,12 @@
 /** The thread of a `Fuzzer`. A finding is an uncaught error, which ends it. */
-import { register } from 'node:module';
 import { parentPort, workerData } from 'node:worker_threads';
 import { runInput } from '../target.ts';
 import { findTarget } from '../target-table.ts';
 import { Coverage } from './coverage.ts';
 import type { FuzzJob, Reach } from './fuzzer.ts';
+import { instrumentPackages, type PlantedFault } from './instrument.ts';
 
-register('./instrument.js', import.meta.url, { data: workerData as unknown });
+instrumentPackages(workerData as PlantedFault[]);
 // These import the packages, which must be loaded after the hooks.
 const { Mutator } = await import('./mutator.ts');
 const { SharedProgress } = await import('./shared-progress.ts');

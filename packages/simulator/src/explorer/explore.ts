@@ -1,5 +1,7 @@
-import { register } from 'node:module';
+import { readFileSync } from 'node:fs';
+import { registerHooks } from 'node:module';
 import { parseArgs } from 'node:util';
+import { compiledPathOf, mutate } from '../mutants/mutation.ts';
 import { missingRules } from './missing-rules.ts';
 import { gatePlans, soakPlans } from './plans.ts';
 
@@ -21,8 +23,15 @@ const { values, positionals } = parseArgs({
 });
 
 const rule = missingRules.find(({ name }) => name === values.without);
-if (rule !== undefined) register('./mutant-hooks.js', import.meta.url, { data: rule });
-else if (values.without !== undefined) {
+if (rule !== undefined) {
+  registerHooks({
+    load(url, context, nextLoad) {
+      const loaded = nextLoad(url, context);
+      if (!url.endsWith(`/${compiledPathOf(rule)}`)) return loaded;
+      return { ...loaded, source: mutate(readFileSync(new URL(url), 'utf8'), rule) };
+    },
+  });
+} else if (values.without !== undefined) {
   const names = missingRules.map(({ name }) => name).join(', ');
   throw new Error(
     `Cannot take out a rule: --without is ${values.without}, expected one of ${names}`,

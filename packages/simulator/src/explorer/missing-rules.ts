@@ -1,4 +1,4 @@
-import type { Mutation } from '../mutants/mutant.ts';
+import type { Mutation } from '../mutants/mutation.ts';
 
 /** A rule about the disks of voters, taken out of the engine, and a search that notices it. */
 export interface MissingRule extends Mutation {

@@ -1,8 +1,8 @@
 import assert from 'node:assert/strict';
 import { readFileSync } from 'node:fs';
 import test from 'node:test';
-import { compiledPathOf } from './mutant.ts';
 import { mutants } from './mutants.ts';
+import { compiledPathOf } from './mutation.ts';
 
 test('there are enough deliberate faults, and their names are unique', () => {
   assert.equal(new Set(mutants.map(({ name }) => name)).size, mutants.length);

@@ -13,7 +13,8 @@ import { tmpdir } from 'node:os';
 import { dirname, join, normalize } from 'node:path';
 import { fileURLToPath } from 'node:url';
 import { SeedThread } from '../series/seed-thread.ts';
-import { compiledPathOf, type Mutant, mutate, type Script, simulationOf } from './mutant.ts';
+import { type Mutant, type Script, simulationOf } from './mutant.ts';
+import { compiledPathOf, mutate } from './mutation.ts';
 
 /** The outcome of a mutant. */
 export interface MutantOutcome {

@@ -4,7 +4,7 @@ import { readFileSync } from 'node:fs';
 import { test } from 'node:test';
 import { fileURLToPath } from 'node:url';
 import { missingRules } from '../explorer/missing-rules.ts';
-import { compiledPathOf, mutate } from '../mutants/mutant.ts';
+import { compiledPathOf, mutate } from '../mutants/mutation.ts';
 
 const program = fileURLToPath(new URL('../explorer/explore.js', import.meta.url));
 
