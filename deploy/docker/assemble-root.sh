@@ -7,12 +7,14 @@ umask 022
 root=$1
 scripts=$(dirname "$0")
 libraries=/usr/lib/$(uname -m)-linux-gnu
+# A newer GCC on the system can have turned the link libstdc++.so.6 away from Debian's file.
+libstdcxx=$(dpkg-query --listfiles libstdc++6 | grep '/libstdc++\.so\.6\.[0-9.]*$')
 binaries=(
   /usr/bin/{bash,busybox,setpriv,tini}
   # Health checks for the official image use options that BusyBox lacks.
   /usr/bin/{curl,nc.openbsd,wget}
   # Node.js needs these.
-  "$libraries"/{libatomic.so.1,libdl.so.2,libpthread.so.0,librt.so.1,libstdc++.so.6}
+  "$libraries"/{libatomic.so.1,libdl.so.2,libpthread.so.0,librt.so.1} "$libstdcxx"
   # The server loads this for Kerberos.
   "$libraries/libgssapi_krb5.so.2"
 )
@@ -53,6 +55,7 @@ mapfile -t files <<<"$list"
 for file in "${files[@]}"; do install -D "$file" "$root$file"; done
 record_packages "${files[@]}"
 
+ln -s "${libstdcxx##*/}" "$root$libraries/libstdc++.so.6"
 ln -s nc.openbsd "$root/usr/bin/nc"
 ln -s nc.openbsd "$root/usr/bin/netcat"
 # The shell of BusyBox would prefer its own nc and wget.
