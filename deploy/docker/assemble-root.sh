@@ -19,10 +19,11 @@ binaries=(
   "$libraries/libgssapi_krb5.so.2"
 )
 
-# Prints the paths of the binaries and of all libraries that they load.
+# Prints the paths of the binaries and of all libraries that they load. The image has no cache of
+# the loader, so it would not find a library in another directory.
 list_files() {
   printf '%s\n' "${binaries[@]}"
-  ldd "${binaries[@]}" | grep --only-matching --perl-regexp '/\S+(?= \(0x)'
+  LD_LIBRARY_PATH=$libraries ldd "${binaries[@]}" | grep --only-matching --perl-regexp '/\S+(?= \(0x)'
 }
 
 # Keeps the licence and the version of the packages of the given files. Vulnerability scanners read
