@@ -17,6 +17,8 @@ interface Others {
   readonly timeoutMs?: number;
   /** Whether the sessions end as soon as their connections are closed. */
   readonly sessionsEnd?: boolean;
+  /** One of so many clients never connects again. */
+  readonly deadEach?: number;
 }
 
 /** Stops a member whose clients pause for half a second, and then queue at the others. */
@@ -34,6 +36,7 @@ function stop(count: number, others: Others) {
     hasPendingWrites: () => now() < writesUntilMs,
     close: (client: number) => {
       if (result.closed.push(client) === 1) result.firstClosedMs = now();
+      if ((client + 1) % (others.deadEach ?? Infinity) === 0) return;
       busyUntilMs = Math.max(busyUntilMs, now() + 500) + admitMs;
       movedMs.set(client, busyUntilMs + (others.delayMs ?? 0));
       result.longestMoveMs = Math.max(result.longestMoveMs, busyUntilMs - now());
@@ -111,6 +114,17 @@ test('members that serve their newest client first starve none for an attempt of
   }
   assert.ok(moved.size > 6500, `${moved.size} have moved`);
   assert.ok(longestMs < 10_000 / 3, `${longestMs} ms`);
+});
+
+test('some clients that never return neither slow a stop down much, nor cut it short', () => {
+  for (const [deadEach, timeoutMs] of [
+    [100, 10_000],
+    [20, 4000],
+  ] as const) {
+    const { tookMs, closed } = stop(20_000, { admitMs: 1, deadEach, timeoutMs });
+    assert.ok(tookMs < 30_000, `${tookMs} ms`);
+    assert.ok(closed.length > 19_000, `${closed.length} were closed in turn`);
+  }
 });
 
 test('clients with long sessions move faster to members that are slow to answer', () => {

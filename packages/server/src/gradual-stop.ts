@@ -16,7 +16,7 @@ export class GradualStop<Client> implements TimerListener {
   readonly #host: StoppingMember<Client>;
   /** The clients that are still served. The next one is last. */
   readonly #served: Client[];
-  /** With the time since which no request is read, oldest first. */
+  /** With the time since which no request is read. */
   readonly #underWay = new Map<Client, { readonly sinceMs: number; isClosed: boolean }>();
   /** The times of the latest moves, oldest first. */
   #movesMs: number[] = [];
@@ -56,13 +56,15 @@ export class GradualStop<Client> implements TimerListener {
   }
 
   /**
-   * A long queue serves its newest clients first, so it can starve one while the average is good.
-   * The queue gets the time to empty before that client's attempt fails.
+   * A long queue serves its newest clients first, so it can starve some while the average is good.
+   * It gets the time to empty before their attempts fail. A few slow clients are no sign of that:
+   * they may be dead, or know no other member.
    */
   #underWayMax(nowMs: number): number {
-    const [oldest] = this.#underWay.values();
-    const isStarving = oldest !== undefined && nowMs - oldest.sinceMs > gradualStop.slowMoveMs;
-    return Math.max(this.#underWayMin, isStarving ? 0 : this.#movesMs.length);
+    const { ms, shareMax } = gradualStop.slowMoves;
+    const slow = [...this.#underWay.values()].filter(({ sinceMs }) => nowMs - sinceMs > ms);
+    const moves = this.#movesMs.length;
+    return Math.max(this.#underWayMin, slow.length > shareMax * moves ? 0 : moves);
   }
 
   /** The time without a move after which the member stops. */

@@ -286,8 +286,8 @@ export interface ServerLimits {
       readonly least: number;
       readonly most: number;
     };
-    /** While a move has taken longer than this, only the least number may be under way, ms. */
-    readonly slowMoveMs: number;
+    /** Only the least number may while this share of those moves has been under way for `ms`. */
+    readonly slowMoves: { readonly ms: number; readonly shareMax: number };
     /** The wait for the pending writes of a client; for its move, and for any move; for all. */
     readonly answerMsMax: number;
     readonly moveMsMax: number;
@@ -534,7 +534,7 @@ export const serverLimits: ServerLimits = {
     underWayMin: 32,
     underWayShare: { share: 1 / 150, countMax: 128 },
     windowMs: { timeoutShare: 0.12, least: 1200, most: 2500 },
-    slowMoveMs: 2500,
+    slowMoves: { ms: 2000, shareMax: 1 / 6 },
     answerMsMax: 500,
     moveMsMax: 5000,
     durationMsMax: 300_000,
