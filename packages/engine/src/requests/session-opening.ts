@@ -153,7 +153,7 @@ export class SessionOpening {
     if (session?.closing !== false) return;
     const { crowd } = this.#state.sessions;
     crowd.onWaited(admissionMs, this.#host.clock.nowMs);
-    crowd.onReturned(session.heardMs, this.#host.clock.nowMs);
+    crowd.onReturned(session, this.#host.clock.nowMs);
   }
 
   #answerExpired(connection: ClientConnection): void {

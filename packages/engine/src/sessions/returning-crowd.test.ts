@@ -6,6 +6,8 @@ import { SessionTable } from './session-table.ts';
 
 const [tickMs, beatMs, timeoutMs] = [2000, 100, 10_000];
 
+const sessionOf = (heardMs: number) => ({ heardMs, connectionTimeoutMs: timeoutMs });
+
 interface Returns {
   readonly everyMs: number;
   readonly waitedMs: number;
@@ -28,7 +30,7 @@ function expiryMs({ everyMs, waitedMs, untilMs, isInherited, last }: Returns): n
   if (!isInherited) table.create(timeoutMs, 0);
   for (let nowMs = 0; ; nowMs += beatMs) {
     if (nowMs <= untilMs && nowMs % everyMs === 0) table.crowd.onWaited(waitedMs, nowMs);
-    if (nowMs === last?.atMs) table.crowd.onReturned(last.heardMs, nowMs);
+    if (nowMs === last?.atMs) table.crowd.onReturned(sessionOf(last.heardMs), nowMs);
     expirer.beat(nowMs);
     if (hasEnded) return nowMs;
   }
@@ -53,7 +55,7 @@ test('if a client returns late from a long crowd, the others get the pause of ka
 test('a long crowd whose clients do not pause delays no expiry beyond its end', () => {
   for (const last of [
     { atMs: 74_000, heardMs: 0 },
-    { atMs: 78_000, heardMs: 77_000 },
+    { atMs: 76_000, heardMs: 67_000 },
   ]) {
     const endMs = expiryMs({ everyMs: 200, waitedMs: 1000, untilMs: 70_000, last });
     assert.equal(endMs, 70_000 + timeoutMs + tickMs);
@@ -63,15 +65,22 @@ test('a long crowd whose clients do not pause delays no expiry beyond its end', 
 test('a short crowd does not end the grace of a long one', () => {
   const { crowd } = new SessionTable(tickMs);
   for (let nowMs = 0; nowMs <= 60_000; nowMs += 5000) crowd.onReported(nowMs);
-  crowd.onReturned(0, 66_000);
+  crowd.onReturned(sessionOf(0), 66_000);
   crowd.onReported(80_000);
+  assert.equal(crowd.untilMs, 120_000);
+});
+
+test('a client with a short session is late before the others of its kind expire', () => {
+  const { crowd } = new SessionTable(tickMs);
+  for (let nowMs = 0; nowMs <= 60_000; nowMs += 5000) crowd.onReported(nowMs);
+  crowd.onReturned({ heardMs: 0, connectionTimeoutMs: 4000 }, 62_000);
   assert.equal(crowd.untilMs, 120_000);
 });
 
 test('two short crowds are not a long one', () => {
   const { crowd } = new SessionTable(tickMs);
   for (const nowMs of [0, 5000, 70_000, 75_000]) crowd.onReported(nowMs);
-  crowd.onReturned(0, 81_000);
+  crowd.onReturned(sessionOf(0), 81_000);
   assert.equal(crowd.untilMs, 75_000);
 });
 

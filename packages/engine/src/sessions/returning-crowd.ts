@@ -1,4 +1,5 @@
 import { crowdLimits } from '../base/limits.ts';
+import type { Session } from './session.ts';
 
 /**
  * Knows when a crowd of clients has last waited for its handshakes. Until a handshake is complete,
@@ -37,12 +38,12 @@ export class ReturningCrowd {
     if (aheadMs >= crowdMsMin) this.#see(nowMs);
   }
 
-  /**
-   * Notes that a client has resumed its session, at this member or at a learner of it.
-   * @param heardMs see `Session.heardMs`
-   */
-  onReturned(heardMs: number, nowMs: number): void {
-    const isLate = nowMs - this.seenMs >= crowdLimits.pause.lateMsMin && !(heardMs > this.seenMs);
+  /** Notes that a client has resumed its session, at this member or at a learner of it. */
+  onReturned(session: Pick<Session, 'heardMs' | 'connectionTimeoutMs'>, nowMs: number): void {
+    const { heardMs, connectionTimeoutMs: timeoutMs } = session;
+    // A session that was heard within its timeout has needed no grace.
+    if (nowMs - heardMs < timeoutMs) return;
+    const isLate = nowMs - this.seenMs >= Math.min(crowdLimits.pause.lateMsMin, timeoutMs / 2);
     if (isLate) this.untilMs = Math.max(this.untilMs, this.#pausedUntilMs);
   }
 

@@ -126,7 +126,7 @@ export class LearnerRequests {
     if (session !== undefined && !session.closing && !session.isLocal) {
       // If the client is still connected here, that connection is the older one.
       intake.onSessionEnding(sessionHi, sessionLo);
-      state.sessions.crowd.onReturned(session.heardMs, clock.monotonicMs());
+      state.sessions.crowd.onReturned(session, clock.monotonicMs());
       session.heardMs = clock.monotonicMs();
       session.owner = link;
       state.passwords.onReturned(session);

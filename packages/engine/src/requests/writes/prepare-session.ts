@@ -64,10 +64,12 @@ function ephemeralsOf({ state, sessionHi, sessionLo }: WriteContext): Ephemeral[
   if (outstanding.isEnding(sessionHi, sessionLo)) return [];
   const ephemerals: Ephemeral[] = tree.ephemerals.of(sessionHi, sessionLo);
   if (outstanding.count === 0) return ephemerals;
-  const left = ephemerals.filter((node) => {
+  const isLeft = (node: Ephemeral): boolean => {
     const pending = outstanding.pendingAt(node as NodeId);
     return pending === null || (pending.exists && pending.node === node);
-  });
+  };
+  // A copy can take many megabytes, and is seldom needed.
+  const left = ephemerals.every(isLeft) ? ephemerals : ephemerals.filter(isLeft);
   // The search below passes the pending creates of all sessions, which can be many thousands. It
   // also finds an applied create whose record a later change keeps, which the filter has dropped.
   const createZxid = state.sessions.get(sessionHi, sessionLo)?.newestEphemeralZxid ?? Infinity;
