@@ -32,7 +32,7 @@ test('a reply that has waited in the socket does not confirm the session', async
   const { zk, ports, stream } = await connectedClient();
   const old = zk.exists('/a');
   await turn();
-  ports.clock.skipTo(ports.clock.nowMs() + 20_000);
+  ports.clock.skipTo(ports.clock.nowMs() + 7000);
   const between = zk.exists('/a');
   await turn();
   ports.clock.skipTo(ports.clock.nowMs() + 2500);
@@ -76,4 +76,21 @@ test('a lease is not claimed while its client waits for the answer to close()', 
   const closing = zk.close();
   assert.equal(worker.isHeld, false);
   await server.run(closing);
+});
+
+test('after a block of the whole timeout, only a handshake confirms the session, and no call fails', async () => {
+  const { zk, ports, stream } = await connectedClient();
+  ports.clock.skipTo(ports.clock.nowMs() + zk.sessionTimeoutMs);
+  const first = zk.create('/a');
+  await turn();
+  const second = zk.exists('/a');
+  stream.reply(stream.next().xid, ErrorCode.nodeExists);
+  await assert.rejects(first, { name: 'NodeExistsError' });
+  assert.equal(isInContact(zk), false);
+  await ports.pass(1000);
+  await ports.stream.acceptHandshake();
+  assert.notEqual(ports.stream, stream);
+  assert.equal(isInContact(zk), true);
+  ports.stream.reply(ports.stream.next().xid, ErrorCode.noNode);
+  assert.equal(await second, null);
 });

@@ -64,6 +64,11 @@ export class Activity {
     return this.#timing.pingIdleMs + lateMs;
   }
 
+  /** See `Timing`. */
+  get unsentMsMax(): number {
+    return this.#timing.unsentMsMax;
+  }
+
   /** When a connection attempt that started at `startMs` has failed. */
   connectDeadlineMs(startMs: number): number {
     return startMs + this.#timing.connectTimeoutMs;

@@ -6,10 +6,13 @@
  * event loop was blocked. So a reply confirms the last write to the socket, or, if its request is
  * older than a pause of this process, the last write before that pause. The time of its own request
  * would be too strict for a server that works through a backlog, which keeps the session alive.
+ *
+ * After a pause of nearly the whole timeout, a follower can answer while the leader expires the
+ * session. Only a handshake asks the leader, so no other reply confirms anything until the next.
  */
 export class Contact {
   confirmedMs: number = -Infinity;
-  #isReadOnly = false;
+  #isConfirming = true;
   #sentMs = 0;
   #unanswered = 0;
   #sentBeforePauseMs = 0;
@@ -23,8 +26,15 @@ export class Contact {
 
   /** A read-only server cannot keep the session alive, so its replies confirm nothing. */
   onHandshakeReply(isReadOnly: boolean): void {
-    this.#isReadOnly = isReadOnly;
+    this.#isConfirming = !isReadOnly;
     this.onReply();
+  }
+
+  /** Call it before `onSent`. Returns whether the session needs a new handshake from now on. */
+  checkSilence(nowMs: number, unsentMsMax: number): boolean {
+    if (!this.#isConfirming || nowMs - this.#sentMs <= unsentMsMax) return false;
+    this.#isConfirming = false;
+    return true;
   }
 
   /**
@@ -45,6 +55,6 @@ export class Contact {
     const isOld = this.#unansweredBeforePause > 0;
     if (isOld) this.#unansweredBeforePause--;
     this.#unanswered--;
-    if (!this.#isReadOnly) this.confirmedMs = isOld ? this.#sentBeforePauseMs : this.#sentMs;
+    if (this.#isConfirming) this.confirmedMs = isOld ? this.#sentBeforePauseMs : this.#sentMs;
   }
 }

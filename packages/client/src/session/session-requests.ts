@@ -17,6 +17,8 @@ export interface RequestContext {
   readonly hooks: HookRunner | null;
   readonly activity: Activity;
   readonly watches: WatchManager;
+  /** The client was silent for so long that only a new connection can confirm its session. */
+  onLongSilence(): void;
 }
 
 /** The requests of one session: calls, pings and credentials. Matches them with the replies. */
@@ -33,6 +35,7 @@ export class SessionRequests {
     this.#context = context;
     const onSent = (nowMs: number): void => {
       activity.onSent(nowMs);
+      if (this.contact.checkSilence(nowMs, activity.unsentMsMax)) context.onLongSilence();
       this.contact.onSent(nowMs, this.queue.inFlight + this.#pings.inFlight, activity.idleMsMax);
     };
     this.queue = new RequestQueue({ limits: settings.limits, clock, onSent });

@@ -78,6 +78,7 @@ export class Session implements ConnectionOwner, DialerOwner, DeadlineOwner {
       hooks: this.#hooks,
       activity: this.#activity,
       watches: this.watches,
+      onLongSilence: () => this.#revalidate(),
     });
     this.#ticket = settings.session;
     this.#hasSeenReadWrite = settings.session !== null;
@@ -322,6 +323,13 @@ export class Session implements ConnectionOwner, DialerOwner, DeadlineOwner {
   get #dialDeadlineMs(): number {
     const { nextMs, startMs } = this.#dialer;
     return this.#phase === 'waiting' ? nextMs : this.#activity.connectDeadlineMs(startMs);
+  }
+
+  /** Connects again when the calls in flight are answered, so that none of them fails. */
+  #revalidate(): void {
+    if (this.#isEnding) return;
+    const cause = new Error('the client was paused for nearly its session timeout, or longer');
+    this.queue.quiesce(() => this.#disconnect(cause, true));
   }
 
   #timeOut(ms: number): void {

@@ -13,6 +13,11 @@ export interface Timing {
   readonly expirationTimeoutMs: number;
   /** A ping is sent after this time without a request. */
   readonly pingIdleMs: number;
+  /**
+   * After this time without a write, the leader may expire the session before it hears of the next
+   * one. Members report their sessions about once a second, and four times in a timeout or more.
+   */
+  readonly unsentMsMax: number;
 }
 
 /** Derives the timeouts from the session timeout and the number of servers. */
@@ -23,6 +28,7 @@ export function timingOf(sessionTimeoutMs: number, servers: number): Timing {
     connectTimeoutMs: Math.floor(sessionTimeoutMs / Math.max(1, servers)),
     expirationTimeoutMs: Math.floor((sessionTimeoutMs * 4) / 3),
     pingIdleMs: pingIdleMs(readTimeoutMs),
+    unsentMsMax: sessionTimeoutMs - Math.min(sessionTimeoutMs / 4, 1500),
   };
 }
 
