@@ -53,7 +53,7 @@ export class RecipeSimulation extends RecipeWorld implements ScenarioHost {
   readonly #progress: ProgressChecker;
   /** Draws the lost replies; null if the seed loses none. */
   readonly #replies: SeededRandom | null;
-  /** Until this time, a recipe may be in the pause after a refusal. */
+  /** Until this time, a recipe may be in the pause after a refusal or several lost replies. */
   #pausingUntilMs = 0;
 
   constructor(seed: number, makeScenario: ScenarioFactory) {
@@ -96,6 +96,8 @@ export class RecipeSimulation extends RecipeWorld implements ScenarioHost {
     if (this.#replies?.percent(3) !== true) return false;
     this.logEvent(`${process.alias} loses a reply`);
     this.impairedMs = this.nowMs();
+    const pauseMs = Math.min(firstRetryPauseMs * 2 ** process.interruptions, retryPauseMsMax);
+    this.#pausingUntilMs = Math.max(this.#pausingUntilMs, this.nowMs() + pauseMs);
     return true;
   }
 
@@ -233,7 +235,8 @@ export class RecipeSimulation extends RecipeWorld implements ScenarioHost {
   }
 }
 
-/** The longest pause of a recipe before it repeats a refused request. */
+/** The pause of a recipe before it repeats a failed request doubles between these bounds. */
+const firstRetryPauseMs = 100;
 const retryPauseMsMax = 5000;
 
 /** The longest time until all processes are served, ticks. */
