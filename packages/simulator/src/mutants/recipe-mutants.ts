@@ -384,10 +384,9 @@ export const recipeMutants: readonly Mutant[] = [
   {
     name: 'hidden-watch-stays',
     fault: 'a client stays connected when a rule hides the znodes that it watches',
-    detectedBy: { violation: 'no waiter sleeps beside' },
+    detectedBy: { script: 'rules.test.ts', test: 'a client whose watches a rule hides' },
     file: 'engine/requests/rule-enforcement.js',
     find: 'this.#missesEvents(connection, before)',
     replace: 'false',
-    recipe: 'mutex',
   },
 ];

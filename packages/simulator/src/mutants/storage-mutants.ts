@@ -58,8 +58,11 @@ export const storageMutants: readonly Mutant[] = [
   },
   {
     name: 'hole-is-sent',
-    fault: 'a DIFF is sent from logs with a hole before them',
-    detectedBy: { script: 'synchronisation.test.ts', test: 'ZOOKEEPER-2418:' },
+    fault: 'a DIFF is sent across a deleted log',
+    detectedBy: {
+      script: 'lost-files.test.ts',
+      test: 'a leader sends no DIFF across a log that is deleted at the end',
+    },
     file: 'engine/replication/learner-master/learner-sync.js',
     find: 'peer < storage.findCompleteZxid() ||',
     replace: 'peer < 0 ||',
