@@ -162,6 +162,8 @@ const scriptFolders: readonly string[] = [
   'simulator/dist/regressions',
   'simulator/dist/cluster',
   'simulator/dist/requests',
+  'simulator/dist/rules',
+  'simulator/dist/storage',
   'simulator/dist/subtree',
   'engine/dist/election',
   'engine/dist/replication/trust',

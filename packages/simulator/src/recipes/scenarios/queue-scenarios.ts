@@ -198,7 +198,9 @@ export class WorkQueueScenario extends QueueScenario {
     this.logEvent(`${alias} is done with ${name}`);
     item.isDone = true;
     const there = this.host.truth.get(work.path);
-    this.demand(there === null, 'finished work leaves the queue', () => `${name} still exists`);
+    // An empty queue is removed, so an item that is younger than the mark can have the same name.
+    const isGone = there === null || there.czxid > lease.token;
+    this.demand(isGone, 'finished work leaves the queue', () => `${name} still exists`);
   }
 
   override checkEnd(): void {
