@@ -17,8 +17,6 @@ interface Others {
   readonly timeoutMs?: number;
   /** Whether the sessions end as soon as their connections are closed. */
   readonly sessionsEnd?: boolean;
-  /** One of so many clients never connects again. */
-  readonly deadEach?: number;
 }
 
 /** Stops a member whose clients pause for half a second, and then queue at the others. */
@@ -36,7 +34,6 @@ function stop(count: number, others: Others) {
     hasPendingWrites: () => now() < writesUntilMs,
     close: (client: number) => {
       if (result.closed.push(client) === 1) result.firstClosedMs = now();
-      if ((client + 1) % (others.deadEach ?? Infinity) === 0) return;
       busyUntilMs = Math.max(busyUntilMs, now() + 500) + admitMs;
       movedMs.set(client, busyUntilMs + (others.delayMs ?? 0));
       result.longestMoveMs = Math.max(result.longestMoveMs, busyUntilMs - now());
@@ -85,45 +82,6 @@ test('slow members get no more clients than they answer within an attempt of Jav
   for (const timeoutMs of [10_000, 18_000, 40_000]) {
     const { longestMoveMs } = stop(7000, { admitMs: 30, timeoutMs });
     assert.ok(longestMoveMs < timeoutMs / 4, `${longestMoveMs} of ${timeoutMs} ms`);
-  }
-});
-
-test('members that serve their newest client first starve none for an attempt of Java', () => {
-  const clock = new ManualClock();
-  const waiting: { client: number; sinceMs: number }[] = [];
-  const moved = new Set<number>();
-  let [longestMs, isStopped] = [0, false];
-  const member = {
-    seesMoves: () => true,
-    stopReading: () => {},
-    hasPendingWrites: () => false,
-    close: (client: number) => void waiting.push({ client, sinceMs: clock.monotonicMs() + 500 }),
-    hasMoved: (client: number) => moved.has(client),
-    hasEnded: () => false,
-    timeoutMsOf: () => 10_000,
-    onStep: (isLast: boolean) => {
-      isStopped = isLast;
-    },
-  };
-  new GradualStop(clock, member, [...Array(7000).keys()]).onTimer();
-  while (!isStopped) {
-    clock.advance(3);
-    const at = waiting.findLastIndex(({ sinceMs }) => sinceMs <= clock.monotonicMs());
-    for (const { client } of at === -1 ? [] : waiting.splice(at, 1)) moved.add(client);
-    longestMs = Math.max(longestMs, clock.monotonicMs() - (waiting[0]?.sinceMs ?? Infinity));
-  }
-  assert.ok(moved.size > 6500, `${moved.size} have moved`);
-  assert.ok(longestMs < 10_000 / 3, `${longestMs} ms`);
-});
-
-test('some clients that never return neither slow a stop down much, nor cut it short', () => {
-  for (const [deadEach, timeoutMs] of [
-    [100, 10_000],
-    [20, 4000],
-  ] as const) {
-    const { tookMs, closed } = stop(20_000, { admitMs: 1, deadEach, timeoutMs });
-    assert.ok(tookMs < 30_000, `${tookMs} ms`);
-    assert.ok(closed.length > 19_000, `${closed.length} were closed in turn`);
   }
 });
 

@@ -41,7 +41,7 @@ export class GradualStop<Client> implements TimerListener {
   onTimer(): void {
     const nowMs = this.#clock.monotonicMs();
     this.#followMoves(nowMs);
-    const room = this.#underWayMax(nowMs) - this.#underWay.size;
+    const room = Math.max(this.#underWayMin, this.#movesMs.length) - this.#underWay.size;
     const isLate = nowMs >= Math.min(this.#endMs, this.#lastMoveMs + this.#patienceMs);
     const areFew = this.#served.length + this.#underWay.size <= gradualStop.lastClientsMax;
     if (areFew || this.#served.length <= room || isLate || !this.#host.seesMoves())
@@ -53,18 +53,6 @@ export class GradualStop<Client> implements TimerListener {
     this.#closeAnswered(nowMs);
     this.#host.onStep(false);
     this.#clock.startTimer(gradualStop.stepMs, this, 0);
-  }
-
-  /**
-   * A long queue serves its newest clients first, so it can starve some while the average is good.
-   * It gets the time to empty before their attempts fail. A few slow clients are no sign of that:
-   * they may be dead, or know no other member.
-   */
-  #underWayMax(nowMs: number): number {
-    const { ms, shareMax } = gradualStop.slowMoves;
-    const slow = [...this.#underWay.values()].filter(({ sinceMs }) => nowMs - sinceMs > ms);
-    const moves = this.#movesMs.length;
-    return Math.max(this.#underWayMin, slow.length > shareMax * moves ? 0 : moves);
   }
 
   /** The time without a move after which the member stops. */

@@ -12,6 +12,7 @@ import { serverLimits } from './limits.ts';
  * A patient client would never have its turn that way. So every fourth start goes to the oldest
  * one, unless the one before it has just left. In a short queue, three of four do: a member that
  * stops keeps the queues of the others filled, and none of its clients may be passed over for long.
+ * The faster the handshakes start, the longer a queue may be and still count as short.
  */
 export class FreshFirstQueue<Item extends { readonly address: string }> {
   readonly #sinceMsOf: (item: Item) => number;
@@ -19,6 +20,8 @@ export class FreshFirstQueue<Item extends { readonly address: string }> {
   readonly #late: Item[] = [];
   readonly #lateByAddress = new Tally();
   #takeCount = 0;
+  /** The times of the starts within `shortQueueMs`, oldest first. */
+  readonly #startsMs: number[] = [];
 
   /** @param sinceMsOf returns when an item has begun to wait */
   constructor(sinceMsOf: (item: Item) => number) {
@@ -51,9 +54,19 @@ export class FreshFirstQueue<Item extends { readonly address: string }> {
 
   /** @param drops returns true for an item that is to be removed without a turn */
   take(nowMs: number, drops: (item: Item) => boolean = () => false): Item | undefined {
+    const starts = this.#startsMs;
+    const oldMs = nowMs - serverLimits.tlsLate.shortQueueMs;
+    while (starts[0] !== undefined && starts[0] <= oldMs) starts.shift();
+    const next = this.#takeNext(nowMs, drops);
+    if (next !== undefined) starts.push(nowMs);
+    return next;
+  }
+
+  #takeNext(nowMs: number, drops: (item: Item) => boolean): Item | undefined {
     const { afterMs, startsPerLate, shortQueueMax } = serverLimits.tlsLate;
+    const isShort = this.size <= Math.max(shortQueueMax, this.#startsMs.length);
     const isFourth = ++this.#takeCount % startsPerLate === 0;
-    const isForOldest = this.size <= shortQueueMax ? !isFourth : isFourth;
+    const isForOldest = isShort ? !isFourth : isFourth;
     const patient = isForOldest ? this.#takePatient(drops) : undefined;
     if (patient !== undefined) return patient;
     for (let next = this.#fresh.take(); next !== undefined; next = this.#fresh.take()) {

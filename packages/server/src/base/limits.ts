@@ -35,6 +35,8 @@ export interface ServerLimits {
     readonly startsPerLate: number;
     /** The length up to which the oldest one gets the other starts instead. */
     readonly shortQueueMax: number;
+    /** A longer queue is short too, if as many handshakes have started within this time, ms. */
+    readonly shortQueueMs: number;
   };
   /** See `TlsArrivals`. */
   readonly tlsArrivals: {
@@ -286,8 +288,6 @@ export interface ServerLimits {
       readonly least: number;
       readonly most: number;
     };
-    /** Only the least number may while this share of those moves has been under way for `ms`. */
-    readonly slowMoves: { readonly ms: number; readonly shareMax: number };
     /** The wait for the pending writes of a client; for its move, and for any move; for all. */
     readonly answerMsMax: number;
     readonly moveMsMax: number;
@@ -423,7 +423,7 @@ export const serverLimits: ServerLimits = {
   tlsQueueLengthMax: 10_000,
   tlsHandshakeBatchMs: 2,
   tlsHandshakeShare: 0.5,
-  tlsLate: { afterMs: 500, startsPerLate: 4, shortQueueMax: 128 },
+  tlsLate: { afterMs: 500, startsPerLate: 4, shortQueueMax: 128, shortQueueMs: 2000 },
   tlsArrivals: {
     perThread: { least: 2, most: 8, periodMs: 100 },
     checkMs: 5,
@@ -534,7 +534,6 @@ export const serverLimits: ServerLimits = {
     underWayMin: 32,
     underWayShare: { share: 1 / 150, countMax: 128 },
     windowMs: { timeoutShare: 0.12, least: 1200, most: 2500 },
-    slowMoves: { ms: 2000, shareMax: 1 / 6 },
     answerMsMax: 500,
     moveMsMax: 5000,
     durationMsMax: 300_000,
