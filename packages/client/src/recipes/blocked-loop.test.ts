@@ -32,10 +32,10 @@ test('a reply that has waited in the socket does not confirm the session', async
   const { zk, ports, stream } = await connectedClient();
   const old = zk.exists('/a');
   await turn();
-  ports.clock.skipTo(ports.clock.nowMs() + 7000);
+  ports.clock.skipTo(ports.clock.nowMs() + 6500);
   const between = zk.exists('/a');
   await turn();
-  ports.clock.skipTo(ports.clock.nowMs() + 2500);
+  ports.clock.skipTo(ports.clock.nowMs() + 3000);
   const recent = zk.exists('/a');
   await turn();
   stream.reply(1, ErrorCode.noNode);
@@ -78,9 +78,9 @@ test('a lease is not claimed while its client waits for the answer to close()', 
   await server.run(closing);
 });
 
-test('after a block of the whole timeout, only a handshake confirms the session, and no call fails', async () => {
+test('after a block of most of the timeout, only a handshake confirms the session, and no call fails', async () => {
   const { zk, ports, stream } = await connectedClient();
-  ports.clock.skipTo(ports.clock.nowMs() + zk.sessionTimeoutMs);
+  ports.clock.skipTo(ports.clock.nowMs() + 0.8 * zk.sessionTimeoutMs);
   const first = zk.create('/a');
   await turn();
   const second = zk.exists('/a');

@@ -7,7 +7,7 @@
  * older than a pause of this process, the last write before that pause. The time of its own request
  * would be too strict for a server that works through a backlog, which keeps the session alive.
  *
- * After a pause of nearly the whole timeout, a follower can answer while the leader expires the
+ * After a pause of most of the timeout, a follower can answer while the leader expires the
  * session. Only a handshake asks the leader, so no other reply confirms anything until the next.
  */
 export class Contact {

@@ -195,7 +195,7 @@ test('an idle client sends pings, and drops a silent server after 2/3 of the tim
 
 test('after a pause of its process, the client handles received messages before it checks timeouts', async () => {
   const { zk, ports, stream } = await connectedClient();
-  ports.clock.skipTo(ports.clock.nowMs() + 7000);
+  ports.clock.skipTo(ports.clock.nowMs() + 6500);
   ports.clock.fireNext(ports.clock.nowMs());
   assert.equal(zk.state.status, 'connected');
   stream.reply(-2);

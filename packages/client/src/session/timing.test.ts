@@ -8,7 +8,7 @@ test('timingOf() returns the timeouts of ClientCnxn', () => {
     connectTimeoutMs: 10_000,
     expirationTimeoutMs: 40_000,
     pingIdleMs: 9000,
-    unsentMsMax: 28_500,
+    unsentMsMax: 22_500,
   });
   assert.equal(timingOf(2000, 1).pingIdleMs, 666);
   assert.equal(timingOf(4000, 1).pingIdleMs, 1001);

@@ -15,7 +15,8 @@ export interface Timing {
   readonly pingIdleMs: number;
   /**
    * After this time without a write, the leader may expire the session before it hears of the next
-   * one. Members report their sessions about once a second, and four times in a timeout or more.
+   * one: 3/4 of the session timeout. With any `tickTime`, members report their sessions at least
+   * four times in a timeout.
    */
   readonly unsentMsMax: number;
 }
@@ -28,7 +29,7 @@ export function timingOf(sessionTimeoutMs: number, servers: number): Timing {
     connectTimeoutMs: Math.floor(sessionTimeoutMs / Math.max(1, servers)),
     expirationTimeoutMs: Math.floor((sessionTimeoutMs * 4) / 3),
     pingIdleMs: pingIdleMs(readTimeoutMs),
-    unsentMsMax: sessionTimeoutMs - Math.min(sessionTimeoutMs / 4, 1500),
+    unsentMsMax: Math.floor((sessionTimeoutMs * 3) / 4),
   };
 }
 
