@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { ErrorCode } from '@meerkat/protocol';
-import { connectedClient } from '../testing/fake-client.ts';
+import { ErrorCode, OpCode } from '@meerkat/protocol';
+import { connectedClient, fakeClient } from '../testing/fake-client.ts';
 import { turn } from '../testing/fake-ports.ts';
 import { serverAndClient } from '../testing/memory-server.ts';
 import { LeaderLatch, MultiLock, Mutex, WorkerId } from './index.ts';
@@ -93,4 +93,64 @@ test('after a block of most of the timeout, only a handshake confirms the sessio
   assert.equal(isInContact(zk), true);
   ports.stream.reply(ports.stream.next().xid, ErrorCode.noNode);
   assert.equal(await second, null);
+});
+
+/** Returns a client that has left its connection after a long block, and has not dialed yet. */
+async function reconnectingClient(connectString?: string) {
+  const client = await connectedClient({ reconnectJitterMs: 1000 }, connectString);
+  const { zk, ports, stream } = client;
+  ports.clock.skipTo(ports.clock.nowMs() + 0.8 * zk.sessionTimeoutMs);
+  const exists = zk.exists('/a');
+  await turn();
+  stream.reply(stream.next().xid, ErrorCode.noNode);
+  await exists;
+  await turn();
+  assert.equal(zk.state.status, 'disconnected');
+  return client;
+}
+
+test('after a long block, the client dials the same server again at once', async () => {
+  const { ports, stream } = await reconnectingClient('one:1,two:2,three:3');
+  await ports.pass(0);
+  assert.notEqual(ports.stream, stream);
+  assert.deepEqual(ports.stream.server, stream.server);
+});
+
+test('close() while the client connects again sends the earlier calls, and ends the session', async () => {
+  const { zk, ports } = await reconnectingClient();
+  const deleted = zk.delete('/a');
+  const closed = zk.close();
+  await ports.pass(0);
+  await ports.stream.acceptHandshake();
+  const requests = [ports.stream.next(), ports.stream.next()];
+  assert.deepEqual(
+    requests.map(({ opcode }) => opcode),
+    [OpCode.delete, OpCode.closeSession],
+  );
+  for (const { xid } of requests) ports.stream.reply(xid);
+  await Promise.all([deleted, closed]);
+});
+
+test('close() while the client connects again waits for only one attempt', async () => {
+  const { zk, ports } = await reconnectingClient('one:1,two:2,three:3');
+  const closed = zk.close();
+  await ports.pass(0);
+  await ports.stream.fail();
+  await closed;
+  assert.equal(zk.state.status, 'closed');
+});
+
+test('a slow handshake is not taken for a block', async () => {
+  const { zk, ports } = fakeClient();
+  await ports.pass(0);
+  const { stream } = ports;
+  stream.open();
+  await ports.pass(5000);
+  await stream.answerHandshake();
+  for (let second = 0; second < 10; second++) {
+    while (stream.unseen > 0) stream.reply(stream.next().xid);
+    await ports.pass(1000);
+  }
+  assert.equal(stream.isClosed, false);
+  assert.equal(isInContact(zk), true);
 });

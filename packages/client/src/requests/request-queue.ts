@@ -50,6 +50,11 @@ export class RequestQueue {
     return this.#waiting.length;
   }
 
+  /** Whether `quiesce` waits for the requests in flight. */
+  get isQuiescing(): boolean {
+    return this.#onIdle !== null;
+  }
+
   /** Sends a request, or queues it without a connection or at a limit. */
   submit(request: PendingRequest): void {
     if (this.#stream !== null && this.#waiting.length === 0 && this.#canSendMore()) {

@@ -59,6 +59,8 @@ export class Session implements ConnectionOwner, DialerOwner, DeadlineOwner {
   #isReadOnly = false;
   /** Whether the session is older than the current connection. */
   #isResumed = false;
+  /** The client has left a working connection, and its first attempt since has not ended. */
+  #isMoving = false;
   #closePromise: Promise<void> | null = null;
   #resolveClose: () => void = () => {};
 
@@ -190,7 +192,7 @@ export class Session implements ConnectionOwner, DialerOwner, DeadlineOwner {
     const closePromise = this.#closePromise;
     if (this.#phase === 'ended') {
       this.#resolveClose();
-    } else if (this.#phase !== 'connected' || keepSession) {
+    } else if (keepSession || !(this.#phase === 'connected' || this.#isMoving)) {
       this.#end({ status: 'closed' });
     } else {
       this.queue.resume();
@@ -233,7 +235,9 @@ export class Session implements ConnectionOwner, DialerOwner, DeadlineOwner {
     const { sessionTimeoutMs, canBeReadOnly } = this.#settings;
     // A server that is behind the newest event would show older data, and send the event again.
     const lastZxid = Math.max(this.#requests.lastZxid, this.watches.newestZxid);
-    this.#requests.contact.onHandshakeSent(this.#ports.clock.nowMs());
+    const nowMs = this.#ports.clock.nowMs();
+    this.#activity.onSent(nowMs);
+    this.#requests.contact.onHandshakeSent(nowMs);
     return { ticket: this.#ticketToResume, sessionTimeoutMs, lastZxid, canBeReadOnly };
   }
 
@@ -264,7 +268,7 @@ export class Session implements ConnectionOwner, DialerOwner, DeadlineOwner {
 
   onConnected(stream: Stream): void {
     this.#phase = 'connected';
-    this.#activity.onSent(this.#ports.clock.nowMs());
+    this.#isMoving = false;
     this.#dialer.recordSuccess();
     this.#changeState({
       status: this.#isReadOnly ? 'connectedReadOnly' : 'connected',
@@ -274,6 +278,7 @@ export class Session implements ConnectionOwner, DialerOwner, DeadlineOwner {
       resumed: this.#isResumed,
     });
     this.#requests.start(stream, this.#isReadOnly);
+    if (this.#ports.clock.nowMs() >= this.#activity.pingDeadlineMs) this.#requests.sendPing(null);
     if (this.#isReadOnly) this.#dialer.findReadWriteServer();
     this.#timer.arm();
   }
@@ -325,11 +330,19 @@ export class Session implements ConnectionOwner, DialerOwner, DeadlineOwner {
     return this.#phase === 'waiting' ? nextMs : this.#activity.connectDeadlineMs(startMs);
   }
 
-  /** Connects again when the calls in flight are answered, so that none of them fails. */
+  /**
+   * Connects again when the calls in flight are answered, so that none of them fails. The session
+   * may have little time left, so the client dials the same server, and at once.
+   */
   #revalidate(): void {
-    if (this.#isEnding) return;
-    const cause = new Error('the client was paused for nearly its session timeout, or longer');
-    this.queue.quiesce(() => this.#disconnect(cause, true));
+    if (this.#isEnding || this.queue.isQuiescing) return;
+    const cause = new Error('the client was paused for most of its session timeout, or longer');
+    this.queue.quiesce(() => {
+      this.#disconnect(cause, true);
+      this.#dialer.prefer(this.#dialer.server);
+      this.#dialer.schedule(0);
+      this.#timer.arm();
+    });
   }
 
   #timeOut(ms: number): void {
@@ -382,10 +395,10 @@ export class Session implements ConnectionOwner, DialerOwner, DeadlineOwner {
   /**
    * Drops the connection, or the attempt to make one, and schedules the next attempt.
    *
-   * @param keepsWaiting true when no request is in flight: the waiting ones are sent over the next
+   * @param isMove true when no request is in flight: the waiting ones are sent over the next
    * connection
    */
-  #disconnect(cause: Error, keepsWaiting = false): void {
+  #disconnect(cause: Error, isMove = false): void {
     if (this.#phase === 'ended' || this.#phase === 'waiting') return;
     const wasConnected = this.#phase === 'connected';
     this.#closeConnection();
@@ -394,13 +407,13 @@ export class Session implements ConnectionOwner, DialerOwner, DeadlineOwner {
       return;
     }
     this.#phase = 'waiting';
+    this.#isMoving = isMove;
     const { reconnectJitterMs, retryDelayMs } = this.#settings;
     const isReconnect = this.#activity.wasConnected;
     let delayMs = isReconnect ? this.#ports.random.below(reconnectJitterMs + 1) : 0;
     if (wasConnected) {
       this.#changeState({ status: 'disconnected', cause });
-      if (keepsWaiting)
-        this.#requests.rejectPings((request) => request.rejectConnectionLoss(cause));
+      if (isMove) this.#requests.rejectPings((request) => request.rejectConnectionLoss(cause));
       else this.#requests.rejectOrRetryAll(cause);
     } else if (this.#dialer.recordFailure(cause)) {
       delayMs += retryDelayMs;

@@ -117,6 +117,8 @@ export interface SeenRequest {
   readonly reader: JuteReader;
 }
 
+type SeenHandshake = ReturnType<typeof readConnectRequest>;
+
 /** One connection. The test acts as the server. */
 export class FakeStream implements Stream {
   readonly server: HostPort;
@@ -159,10 +161,13 @@ export class FakeStream implements Stream {
   }
 
   /** Accepts the connection and answers the handshake. Returns the client's request. */
-  async acceptHandshake(
-    answer: Partial<HandshakeAnswer> = {},
-  ): Promise<ReturnType<typeof readConnectRequest>> {
-    this.#handler.onOpen();
+  acceptHandshake(answer: Partial<HandshakeAnswer> = {}): Promise<SeenHandshake> {
+    this.open();
+    return this.answerHandshake(answer);
+  }
+
+  /** Answers the handshake of an open connection. Returns the client's request. */
+  async answerHandshake(answer: Partial<HandshakeAnswer> = {}): Promise<SeenHandshake> {
     const request = readConnectRequest(this.#nextFrame());
     const { sessionId, timeoutMs, password, readOnly } = { ...defaultAnswer, ...answer };
     this.send((writer) =>
