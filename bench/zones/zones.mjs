@@ -168,7 +168,7 @@ class Tables {
   addHandovers(labels, results) {
     const rates = results.map(median);
     this.#rows.handovers.push([...labels, ...this.#withRatios(rates)]);
-    this.#summarizeRates('handovers of a lock per second', labels, rates);
+    this.#summarizeRates('turns of a lock per second', labels, rates);
   }
 
   /**

@@ -43,7 +43,7 @@ for (const [release, missing] of [
 test('a write that only a member of 0.3.0 still has waits for its upgrade', () => {
   const skipped = { service: 'A quorum waits until its outdated member is upgraded.' };
   const cluster = new ScriptedCluster({ skipped });
-  cluster.expectRefusal(/claim cannot be read/);
+  cluster.expectRefusal(/history cannot be identified/);
   const hidden = new Set<string>();
   hideFields(cluster, 1, hidden);
   write(cluster.start(), '/first');
@@ -54,7 +54,7 @@ test('a write that only a member of 0.3.0 still has waits for its upgrade', () =
   hidden.add('answersEarly').add('ownEpoch');
   start(cluster, 1, 2);
   assert.deepEqual(served(cluster, '/first'), []);
-  assert.match(cluster.notices.join('\n'), /claim cannot be read/);
+  assert.match(cluster.notices.join('\n'), /history cannot be identified/);
   hidden.clear();
   write(cluster, '/after');
   assert.deepEqual(served(cluster, '/missed'), [1, 2]);

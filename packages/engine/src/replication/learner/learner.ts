@@ -327,7 +327,9 @@ export class Learner
     const data = dataReader(packet);
     const addition = readLeaderAddition(data);
     if (addition === null) {
-      throw new JuteError('its claim cannot be read. If it runs Meerkat before 0.7.0, upgrade it');
+      throw new JuteError(
+        'its history cannot be identified. If it runs Meerkat before 0.7.0, upgrade it',
+      );
     }
     const { claim, capabilities } = addition;
     this.#takeover.identity = claim;

@@ -32,7 +32,7 @@ export function historyRoute(api: Api, feed: SampleFeed, others: OtherMembers): 
     if (unknown !== undefined) {
       throw new ApiError(
         'BADARGUMENTS',
-        `Cannot read the history: series is "${unknown}", expected the name of a series.`,
+        `Cannot read the metrics: series is "${unknown}", expected the name of a series.`,
         `Use some of ${known.join(', ')}.`,
       );
     }
