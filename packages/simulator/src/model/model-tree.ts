@@ -179,7 +179,7 @@ export function applyWrite(
   timeMs: number,
 ): ModelOutcome {
   const refuse = (err: number): ModelOutcome => ({ err, tree, changes: [] });
-  if ('raiseTo' in write && caller.isSuperuser !== true) return refuse(ErrorCode.noAuth);
+  if ('raiseTo' in write && !mayRaise(tree, write, caller, zxid)) return refuse(ErrorCode.noAuth);
   if (isOfKeeper(write)) return applyKeeperWrite(tree, write, caller, zxid, timeMs);
   switch (write.kind) {
     case 'create':
@@ -366,6 +366,17 @@ function applySetAcl(
   if (version !== -1 && version !== node.aversion) return refuse(ErrorCode.badVersion);
   const after = new Map(tree).set(path, { ...node, acl, aversion: nextVersion(node.aversion) });
   return { err: 0, tree: after, changes: [], body: { stat: statOf(after, path) } };
+}
+
+/** A superuser may raise the numbers of any znode, and others those of one that `zxid` creates. */
+function mayRaise(
+  tree: ModelTree,
+  { kind, path }: ModelWrite & { kind: 'create' | 'setData' },
+  caller: ModelCaller,
+  zxid: number,
+): boolean {
+  const target = kind === 'create' ? parentOf(path) : path;
+  return caller.isSuperuser === true || (target !== null && tree.get(target)?.czxid === zxid);
 }
 
 /** The highest version, and the highest number of created children. */

@@ -102,12 +102,25 @@ export function drawRaises(
   request: ModelRead | ModelWrite,
 ): ModelRead | ModelWrite {
   if (request.kind !== 'multi') return request;
-  const parts = request.parts.map((part) => {
+  const drawn = random.percent(25) ? drawNewZnode(random) : request.parts;
+  const parts = drawn.map((part) => {
     const isRaised = (part.kind === 'create' || part.kind === 'setData') && random.percent(50);
     if (!isRaised) return part;
     return { ...part, raiseTo: random.percent(25) ? intMax - random.below(4) : random.below(40) };
   });
   return { kind: 'multi', parts };
+}
+
+/** Draws a create, and a write to that znode or below it, which any client may raise. */
+function drawNewZnode(random: SeededRandom): ModelWrite[] {
+  const path = `/new${random.below(100)}`;
+  const data = drawData(random);
+  return [
+    { kind: 'create', type: OpCode.create, path, data, acl: open, flags: 0 },
+    random.percent(50)
+      ? drawCreate(random, `${path}/x`, true)
+      : { kind: 'setData', path, data, version: -1 },
+  ];
 }
 
 function encodePart(part: ModelWrite): operations.Operation {
