@@ -367,7 +367,11 @@ function noLeaderRemedy({ health, members }: Ensemble, language: Language): stri
     }[language];
   }
   const names = namesText(down, language, lacking === 1 ? 'or' : 'and');
-  return { en: `Start ${names}.`, zh: `请启动 ${names}。` }[language];
+  // A member that is cut off cannot tell that from the end of the others.
+  return {
+    en: `Start ${names}. If all run, check the network, and ask another member.`,
+    zh: `请启动 ${names}。如果已在运行，请检查网络，并询问其他成员。`,
+  }[language];
 }
 
 /** Says how much of a resource is used. */

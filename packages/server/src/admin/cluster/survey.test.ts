@@ -168,11 +168,12 @@ test('the health is explained in English and in Chinese', () => {
   assert.equal(cluster.health.level, 'critical');
   assert.deepEqual(healthText(cluster, 'en'), {
     headline: 'No leader for 12 s.',
-    detail: '1 of 3 voters answers, 2 are needed. Start zk2 or zk3.',
+    detail:
+      '1 of 3 voters answers, 2 are needed. Start zk2 or zk3. If all run, check the network, and ask another member.',
   });
   assert.equal(
     healthText(cluster, 'zh').detail,
-    '3 个投票成员中有 1 个响应，需要 2 个。请启动 zk2 或 zk3。',
+    '3 个投票成员中有 1 个响应，需要 2 个。请启动 zk2 或 zk3。如果已在运行，请检查网络，并询问其他成员。',
   );
 });
 
