@@ -1,5 +1,5 @@
 import { execFileSync, spawnSync } from 'node:child_process';
-import { existsSync } from 'node:fs';
+import { existsSync, globSync } from 'node:fs';
 import { createRequire } from 'node:module';
 import { type TestContext, test } from 'node:test';
 import {
@@ -240,8 +240,12 @@ function classPathOf(version: string | undefined): string {
     case '3.9':
       return `${zooKeeperJarsPath('zookeeper-3.9')}/*`;
     case '3.8':
-      // The manifest of Debian's jar has all its dependencies except the two for TLS.
-      return jars('zookeeper', 'zookeeper-jute', 'slf4j-simple', 'netty-codec', 'netty-resolver');
+      // The manifest of Debian's jar has all its dependencies except the two for TLS. Only Debian's
+      // Java finds the native part of Debian's snappy, so that of the reference comes first.
+      return [
+        ...globSync(`${zooKeeperJarsPath('zookeeper')}/snappy-java*.jar`),
+        jars('zookeeper', 'zookeeper-jute', 'slf4j-simple', 'netty-codec', 'netty-resolver'),
+      ].join(':');
     default:
       throw new Error(`Cannot select ZooKeeper: ZOOKEEPER is ${version}, expected 3.8 or 3.9`);
   }
