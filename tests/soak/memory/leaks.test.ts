@@ -16,6 +16,7 @@ import {
   capBytes,
   fill,
   removeAll,
+  sharesOf,
   start,
   untilRefused,
 } from '../../support/small-member.ts';
@@ -83,6 +84,9 @@ for (const [kind, batch, leak] of leaks) {
       'status is content',
       async () => !/limit is near|are refused/.test((await status()).stdout),
     );
+    // Their deletion is one step, after which nothing else causes a collection.
+    if (kind === 'ephemerals')
+      await until('the memory is given back', () => sharesOf(small).now < 0.7);
     const again = await fill(second, small, batch, leak);
     assert.ok(again > count / 2, `${again} after ${count}`);
     assertWithinCap(t, small);

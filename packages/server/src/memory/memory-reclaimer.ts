@@ -2,7 +2,7 @@ import type { Replica } from '@meerkat/engine';
 import { serverLimits } from '../base/limits.ts';
 import type { Log } from '../logging/log.ts';
 import { prepareTrim } from '../runtime/malloc.ts';
-import type { ProcessMemory } from '../runtime/process-memory.ts';
+import { allocatedBytes, type ProcessMemory } from '../runtime/process-memory.ts';
 
 export interface ReclaimerParts {
   readonly replica: Pick<Replica, 'state' | 'intake' | 'isWritingSnapshot' | 'beginSnapshot'>;
@@ -17,6 +17,8 @@ export class MemoryReclaimer {
   /** `rowBytesOf` at the last `snapshotAfterDeletion`, and its greatest since that has acted. */
   #lastRowBytes = 0;
   #peakRowBytes = 0;
+  /** The greatest size of all names and values since the last collection. */
+  #peakSlabBytes = 0;
 
   constructor(parts: ReclaimerParts) {
     this.#parts = parts;
@@ -31,15 +33,27 @@ export class MemoryReclaimer {
     // get the same gaps again.
     const isShort = aloneBytes < shortShare * process.limits.memoryBytes;
     const mayPause = !intake.isServing || state.tree.dataBytes <= compactBytesMax;
-    const hasCollected = process.collectIfDue(sharedBytes, () => {
+    const trim = (): void => {
+      this.#peakSlabBytes = 0;
       if (isShort && mayPause) state.tree.compactMemory();
       else state.tree.trimMemory();
       if (!intake.connections.hasWatchesOfClosed) state.watches.trimMemory();
-    });
+    };
+    const hasCollected = process.collectIfDue(sharedBytes, trim, this.#measure);
     if (!hasCollected || !isShort) return;
     this.#trim ??= prepareTrim(false);
     this.#trim();
   }
+
+  /**
+   * Counts deleted values as garbage. Otherwise a full member would keep their memory until it had
+   * grown further, and the snapshot after a large deletion could take it over its limit.
+   */
+  readonly #measure = (): number => {
+    const { slabUsedBytes } = this.#parts.replica.state.tree.memory();
+    this.#peakSlabBytes = Math.max(this.#peakSlabBytes, slabUsedBytes);
+    return allocatedBytes() + this.#peakSlabBytes - slabUsedBytes;
+  };
 
   /**
    * Takes a snapshot when the deletion of very many znodes has ended. A start from an earlier one

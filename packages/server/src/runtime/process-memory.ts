@@ -97,7 +97,8 @@ function residentBytes(): number {
   return process.platform === 'linux' ? 0 : process.memoryUsage.rss();
 }
 
-function allocatedBytes(): number {
+/** The usual measure: the pages of this thread's heap, and its buffers. */
+export function allocatedBytes(): number {
   const { total_physical_size: heapBytes, external_memory: bufferBytes } = getHeapStatistics();
   return heapBytes + bufferBytes;
 }
