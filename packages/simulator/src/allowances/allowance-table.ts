@@ -5,8 +5,9 @@
 import type { Allowance } from './allowance.ts';
 
 export const allowanceTable: Readonly<Record<AllowanceId, Allowance>> = {
-  // Known faults. One more has no allowance, so a seed of `--harm` can fail: a short session ends
-  // while its client waits at a cut-off leader.
+  // Known faults. Two more have no allowance, so a seed can fail. With `--harm`, a short session
+  // ends while its client waits at a cut-off leader. In seed 853966109, an emptied log outlasts a
+  // SNAP, and the next start cannot rule out that it had transactions after that snapshot.
   'leader-without-timers': {
     reason:
       'A leader whose timers do not run renews no lease, and is replaced only after ' +

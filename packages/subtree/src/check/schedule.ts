@@ -72,8 +72,10 @@ export class Schedule {
     const bytesMax = roomBytes - writesBytes(guards, chroot);
     if (isAtomic && bytes > bytesMax && this.obstacles.length === 0)
       this.#refuse(edits.at(-1)?.path ?? '/', tooLargeReason, ErrorCode.marshallingError);
+    // A single multi writes the progress znode too, beside a setACL and in a resumed run.
+    const isOne = bytes <= (isAtomic ? bytesMax : bytesMax - progressWriteBytes);
     const parts =
-      partWritesMax === undefined && bytes <= bytesMax
+      partWritesMax === undefined && isOne
         ? joinParts(units, Infinity, Infinity)
         : joinParts(
             units,
@@ -222,7 +224,7 @@ export class Schedule {
   }
 }
 
-/** Room in each part of a long plan for the write to its progress znode. */
+/** Room in each part of a plan for the write to its progress znode. */
 const progressWriteBytes = 100;
 
 function cannotKeep(number: string): string {
