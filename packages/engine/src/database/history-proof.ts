@@ -56,8 +56,9 @@ export function recoverFiles(
   mayBeUnsynced?: (path: string) => boolean,
 ): RecoveryReport {
   try {
-    const { chain } = currentChain(disk, config);
-    return recover(disk, { ...recoveryOptionsOf(config), chain }, database, mayBeUnsynced);
+    const { chain, closedZxid } = currentChain(disk, config);
+    const options = { ...recoveryOptionsOf(config), chain, closedZxid };
+    return recover(disk, options, database, mayBeUnsynced);
   } catch (error) {
     if (!(error instanceof StorageError) || !needsSalvage(error)) throw error;
     throw mixtureOf(disk, config) ?? error.withRemedy(remedyOf(config, error.remedy));

@@ -1,6 +1,6 @@
 /** Finds the chain that describes the files of a server, and imports the files that have none. */
 import { type Disk, DiskError } from '../base/ports.ts';
-import { type Chain, chainAt, chainEnd, withEnd } from './chain/chain.ts';
+import { type Chain, chainAt, chainEnd, closedEnd, withEnd } from './chain/chain.ts';
 import { type ChainContent, readChainFile } from './chain/chain-file.ts';
 import type { DataDirectories } from './files/data-directories.ts';
 import { type DataFile, listLogs, versionDirectory } from './files/file-names.ts';
@@ -9,8 +9,13 @@ import type { RecoveryReport } from './recover.ts';
 
 /** The evidence of the files `chain`. */
 export interface FoundChain {
-  /** Null if there is none, or another program has written a log since. */
+  /** Null if there is none, or it lacks a log: after a crash, or after another program has run. */
   readonly chain: Chain | null;
+  /**
+   * What a chain still proves that lacks only later logs. No program appends to an old log, so one
+   * that begins at or before this zxid has nothing after it.
+   */
+  readonly closedZxid?: number | undefined;
   /** The separate `dataLogDir` of the last start, if the present one lacks its chain and logs. */
   readonly formerDirectory: string | null;
 }
@@ -27,8 +32,11 @@ export function findChain(disk: Disk, directories: DataDirectories): FoundChain 
   const former = own !== null || directory === null ? ofData : chainLeftIn(disk, directory);
   const chain = own ?? former?.chain ?? ofLogs?.chain ?? null;
   const files = listLogs(disk, logs);
-  if (chain !== null && files.some((file) => isUnrecorded(disk, chain, file)))
-    return { chain: null, formerDirectory: null };
+  const unrecorded = chain && files.find((file) => isUnrecorded(disk, chain, file));
+  if (chain && unrecorded) {
+    const closedZxid = unrecorded.zxid > chainEnd(chain) ? closedEnd(chain) : undefined;
+    return { chain: null, closedZxid, formerDirectory: null };
+  }
   const newestZxid = chain?.logs.at(-1)?.firstZxid;
   const hasNewest = files.some(({ zxid }) => newestZxid === undefined || zxid === newestZxid);
   const isOutdated = isLeft && !former?.chain;

@@ -74,6 +74,8 @@ export interface RecoveryOptions {
   readonly sync: boolean;
   /** The result of `findChain`. Default: the files have none. */
   readonly chain?: Chain | null;
+  /** See `FoundChain`. */
+  readonly closedZxid?: number | undefined;
   /** Default: `defaultThresholds`. */
   readonly limits?: Thresholds;
 }
@@ -211,7 +213,7 @@ class Recovery {
   }
 
   #replay(fromZxid: Zxid, anchored: boolean): ReplayedLogs {
-    const { sync, groupBytesMax, limits, chain } = this.#options;
+    const { sync, groupBytesMax, limits, chain, closedZxid } = this.#options;
     const tearBytesMax = sync ? groupBytesMax : Number.POSITIVE_INFINITY;
     const directory = this.#directories.logs;
     const { applyRecord, skipRecord } = this.#state;
@@ -222,8 +224,8 @@ class Recovery {
       if (waypoints.has(zxid)) this.#passed.add(zxid);
     };
     const sink = waypoints.size === 0 ? applyRecord : apply;
-    const options = { directory, fromZxid, anchored, tearBytesMax, skipRecord, limits, chain };
-    return replayLogs(this.#disk, options, sink);
+    const options = { directory, fromZxid, anchored, tearBytesMax, skipRecord, limits };
+    return replayLogs(this.#disk, { ...options, chain, closedZxid }, sink);
   }
 
   /**

@@ -281,6 +281,50 @@ test('members that have all lost their newest log in a crash elect no leader', (
   assert.equal(cluster.notices.filter((line) => /not trusted.*is missing/.test(line)).length, 3);
 });
 
+/** Leaves a member whose chain lacks the first log of a new epoch, and returns its log before. */
+function crashedBeforeChain(hasLaterWrite: boolean): [ScriptedCluster, EnsembleMember, string] {
+  const cluster = new ScriptedCluster({ config: autocreate }).start();
+  const member = cluster.member(1);
+  put(cluster, '/a');
+  member.replica?.beginSnapshot();
+  cluster.advance(100);
+  if (hasLaterWrite) put(cluster, '/b');
+  cluster.crash(cluster.members, 'kill');
+  const oldLog = newestLog(member);
+  cluster.start();
+  const path = `${member.logDirectory}/${chainFile}`;
+  const chain = member.disk.contentOf(path);
+  put(cluster, '/c');
+  cluster.crash([member], 'kill');
+  member.disk.place(path, chain);
+  return [cluster, member, oldLog];
+}
+
+const damages: Record<string, (content: Uint8Array) => Uint8Array> = {
+  emptied: () => new Uint8Array(),
+  'cut within a record': (content) => content.slice(0, 40),
+  'with a wrong checksum': (content) => content.map((byte, at) => (at === 40 ? ~byte : byte)),
+  'with a wrong header': (content) => content.with(0, 0),
+};
+
+for (const [how, damage] of Object.entries(damages)) {
+  test(`a replaced log ${how} is harmless after a crash before the chain names a new log`, () => {
+    const [cluster, member, oldLog] = crashedBeforeChain(false);
+    member.disk.place(oldLog, damage(member.disk.contentOf(oldLog)));
+    assertServes(cluster, '/a', '/c');
+  });
+
+  test(`a needed log ${how} is noticed after a crash before the chain names a new log`, () => {
+    const [cluster, member, oldLog] = crashedBeforeChain(true);
+    member.disk.place(oldLog, damage(member.disk.contentOf(oldLog)));
+    cluster.markDamaged(member);
+    cluster.takeNotices();
+    cluster.start();
+    assert.match(cluster.notices.join('\n'), /not trusted/);
+    assert.ok(has(cluster, member, '/b'));
+  });
+}
+
 test('no write is answered before the chain names its log durably', () => {
   const [cluster, member] = running({ diskLatencyMs: 3 });
   const client = cluster.open(member);

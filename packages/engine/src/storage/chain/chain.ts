@@ -36,6 +36,11 @@ export function chainEnd({ startZxid, logs }: Chain): number {
   return logs.at(-1)?.lastZxid ?? startZxid;
 }
 
+/** Returns the zxid at which the last log ends that is not open. */
+export function closedEnd(chain: Chain): number {
+  return chainEnd(chain.isOpen ? { ...chain, logs: chain.logs.slice(0, -1) } : chain);
+}
+
 /** Returns the chain with a new, open log. */
 export function withLog(chain: Chain, firstZxid: number): Chain {
   assert(!chain.isOpen, 'a log ends before the next one begins', firstZxid);

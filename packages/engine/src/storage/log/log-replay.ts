@@ -69,6 +69,8 @@ export interface ReplayOptions {
   readonly tearBytesMax: number;
   /** Default: the files have none. */
   readonly chain?: Chain | null | undefined;
+  /** See `FoundChain`. */
+  readonly closedZxid?: number | undefined;
   /** Default: `defaultThresholds`. */
   readonly limits?: Thresholds | undefined;
   /** Receives the transactions up to `fromZxid` that are read on the way. */
@@ -113,8 +115,7 @@ export function replayLogs(disk: Disk, options: ReplayOptions, sink: RecordSink)
     if (isReplaced(file, options)) continue;
     if (reader.ending === 'foreign') throw foreignHeader(file);
     if (i < files.length - 1) {
-      if (containsMore(disk, file, reader, options.tearBytesMax))
-        replay.noteBrokenEnd(file, reader);
+      if (mayLackEnd(disk, file, reader, options.tearBytesMax)) replay.noteBrokenEnd(file, reader);
       continue;
     }
     const repair = tornFile(disk, file, reader, options.tearBytesMax);
@@ -127,7 +128,9 @@ export function replayLogs(disk: Disk, options: ReplayOptions, sink: RecordSink)
 }
 
 /** Whether the chain shows that a log has nothing to replay, so that damage in it is harmless. */
-function isReplaced({ zxid }: DataFile, { chain, fromZxid }: ReplayOptions): boolean {
+function isReplaced({ zxid }: DataFile, options: ReplayOptions): boolean {
+  const { chain, closedZxid = -1, fromZxid } = options;
+  if (zxid <= closedZxid) return closedZxid <= fromZxid;
   if (!chain || fromZxid < chain.startZxid || zxid > fromZxid) return false;
   return logsBetween(chain, fromZxid).every(({ firstZxid }) => firstZxid !== zxid);
 }
@@ -162,16 +165,16 @@ function tornFile(
 }
 
 /**
- * Whether more follows after the zeros that seem to end a file: a record was written to another
- * place.
+ * Whether the end of a file is damaged, or more follows after the zeros that seem to end it: a
+ * record was written to another place.
  */
-function containsMore(
+function mayLackEnd(
   disk: Disk,
   file: DataFile,
   reader: LogFileReader,
   tearBytesMax: number,
 ): boolean {
-  if (reader.ending !== 'clean') return false;
+  if (reader.ending !== 'clean') return true;
   return classifyTail(disk, file.path, reader.offset, false, tearBytesMax).kind !== 'clean';
 }
 
@@ -218,7 +221,6 @@ class Replay {
     if (previous?.firstZxid === file.zxid && lastZxid > previous.lastZxid) this.logs.pop();
     if (lastZxid >= 0 && this.logs.at(-1)?.firstZxid !== file.zxid)
       this.logs.push({ path: file.path, firstZxid: file.zxid, lastZxid });
-    if (reader.ending !== 'clean') this.noteBrokenEnd(file, reader);
   }
 
   /** Notes that something may be missing at the end of this file. */
