@@ -5,9 +5,8 @@
 import type { Allowance } from './allowance.ts';
 
 export const allowanceTable: Readonly<Record<AllowanceId, Allowance>> = {
-  // Known faults. Two more have no allowance, so a seed can fail. With `--harm`, a short session
-  // ends while its client waits at a cut-off leader. In seed 853966109, an emptied log outlasts a
-  // SNAP, and the next start cannot rule out that it had transactions after that snapshot.
+  // Known faults. One more has no allowance, so a seed can fail: with `--harm`, a short session
+  // ends while its client waits at a cut-off leader.
   'leader-without-timers': {
     reason:
       'A leader whose timers do not run renews no lease, and is replaced only after ' +
@@ -215,7 +214,9 @@ export const allowanceTable: Readonly<Record<AllowanceId, Allowance>> = {
     pinned: 'pinned/liveness',
   },
   'syncs-outlast-init-limit': {
-    reason: 'A member joins with about ten syncs. It stays out if they outlast `initLimit`.',
+    reason:
+      'A member joins with about ten syncs. If they outlast `initLimit`, it stays out, and so do ' +
+      'the members that need it for a quorum.',
     pinned: 'pinned/availability',
   },
   'paused-hold': {

@@ -76,7 +76,8 @@ export class ServiceChecker {
       demand(
         group === null ||
           !this.#canWork(group) ||
-          (member.syncMs > this.#syncMsMax && this.#allowances.allow('syncs-outlast-init-limit')),
+          (this.#needsSlowDisk(member, group) &&
+            this.#allowances.allow('syncs-outlast-init-limit')),
         'a member that reaches a quorum serves',
         () => {
           const ids = group?.map(({ id }) => id).join();
@@ -148,6 +149,12 @@ export class ServiceChecker {
     const ids = counted.filter((each) => this.#isInEachList(each)).map(({ id }) => id);
     const { otherLists } = this.#configurations;
     return [this.#configurations, ...otherLists].every((voters) => voters.isQuorum(ids));
+  }
+
+  /** Whether the disk of a member is too slow for `initLimit`, or one in each of its quorums. */
+  #needsSlowDisk(member: EnsembleMember, group: readonly EnsembleMember[]): boolean {
+    const fast = group.filter(({ syncMs }) => syncMs <= this.#syncMsMax);
+    return !fast.includes(member) || !this.#canWork(fast);
   }
 
   /** While the lines differ, the promise is for the voters that all lists have. */

@@ -100,6 +100,14 @@ pin('syncs-outlast-init-limit', 'the return of a member with a very slow disk', 
   cluster.advanceTicks(35);
 });
 
+pin('syncs-outlast-init-limit', 'a fast member between two very slow disks', (withheld) => {
+  const cluster = started({ withheld });
+  cluster.crash(cluster.members, 'kill');
+  for (const member of cluster.members.slice(1)) member.syncMs = 20 * cluster.tickTimeMs;
+  for (const member of cluster.members) cluster.world.start(member);
+  cluster.advanceTicks(75);
+});
+
 pin('zxids-exhausted', 'the last zxid of an epoch', (withheld) => {
   const cluster = started({ withheld, epochTransactionsMax: 60 });
   const client = cluster.client(1);
