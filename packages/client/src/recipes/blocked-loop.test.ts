@@ -116,6 +116,28 @@ test('after a long block, the client dials the same server again at once', async
   assert.deepEqual(ports.stream.server, stream.server);
 });
 
+test('ping() after a long block is answered over the next connection', async () => {
+  const { zk, ports } = await connectedClient();
+  ports.clock.skipTo(ports.clock.nowMs() + 0.8 * zk.sessionTimeoutMs);
+  const first = zk.ping();
+  await turn();
+  assert.equal(zk.state.status, 'disconnected');
+  const pings = [first, zk.ping()];
+  await ports.pass(0);
+  await ports.stream.acceptHandshake();
+  await ports.pass(5);
+  for (const _ of pings) ports.stream.reply(ports.stream.next().xid);
+  assert.deepEqual(await Promise.all(pings), [5, 5]);
+});
+
+test('ping() fails if the client cannot connect again after a long block', async () => {
+  const { zk, ports } = await reconnectingClient();
+  const failed = assert.rejects(zk.ping(), { name: 'ConnectionLossError' });
+  await ports.pass(0);
+  await ports.stream.fail();
+  await failed;
+});
+
 test('close() while the client connects again sends the earlier calls, and ends the session', async () => {
   const { zk, ports } = await reconnectingClient();
   const deleted = zk.delete('/a');

@@ -7,6 +7,8 @@ import type { RequestQueue } from './request-queue.ts';
 /** The unanswered pings: those that keep the session alive, and those of `ZooKeeper.ping`. */
 export class Pings {
   readonly #unanswered = new Ring<{ sentMs: number; request: Request<null, number> | null }>();
+  /** The calls that wait for the next connection. */
+  readonly #deferred: Request<null, number>[] = [];
 
   get inFlight(): number {
     return this.#unanswered.length;
@@ -29,12 +31,28 @@ export class Pings {
     ping?.request?.resolve(nowMs - ping.sentMs);
   }
 
-  /** Passes all pending calls to `reject`, when the connection was lost. */
-  rejectAll(reject: (request: PendingRequest) => void): void {
+  /** Keeps a call for the next connection. */
+  defer(request: Request<null, number>): void {
+    this.#deferred.push(request);
+  }
+
+  /** Keeps the unanswered calls for the next connection. */
+  deferAll(): void {
     for (let count = this.#unanswered.length; count > 0; count--) {
       const request = this.#unanswered.shift()?.request;
-      if (request !== null && request !== undefined) reject(request);
+      if (request !== null && request !== undefined) this.defer(request);
     }
+  }
+
+  /** Removes and returns the calls that wait for a connection. */
+  takeDeferred(): Request<null, number>[] {
+    return this.#deferred.splice(0);
+  }
+
+  /** Passes all pending calls to `reject`, when the connection was lost. */
+  rejectAll(reject: (request: PendingRequest) => void): void {
+    this.deferAll();
+    for (const request of this.takeDeferred()) reject(request);
   }
 }
 

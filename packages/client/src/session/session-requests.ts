@@ -94,6 +94,7 @@ export class SessionRequests {
       const bytesMax = Math.min(setWatchesBytesMax, requestBytesMax - setWatchesHeadBytes);
       this.#context.watches.rearm(this.queue, bytesMax, isReadOnly);
     }
+    for (const request of this.#pings.takeDeferred()) this.sendPing(request);
     this.resume();
   }
 
@@ -132,9 +133,14 @@ export class SessionRequests {
     return true;
   }
 
-  /** Rejects the pings of a lost connection. */
-  rejectPings(reject: (request: PendingRequest) => void): void {
-    this.#pings.rejectAll(reject);
+  /** Sends a ping over the next connection. */
+  deferPing(request: Request<null, number>): void {
+    this.#pings.defer(request);
+  }
+
+  /** Sends the unanswered pings again over the next connection. */
+  deferPings(): void {
+    this.#pings.deferAll();
   }
 
   /** Passes the sent requests, the waiting ones and the pings to `reject`, in this order. */

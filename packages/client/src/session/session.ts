@@ -152,11 +152,12 @@ export class Session implements ConnectionOwner, DialerOwner, DeadlineOwner {
     return request;
   }
 
-  /** Measures the duration of a ping, ms. Fails without a connection. */
+  /** Measures the duration of a ping, ms. Fails without a connection, except during a move. */
   ping(): Request<null, number> {
     const request = this.#requests.createPing();
     if (this.#phase === 'ended') this.#rejectAfterEnd(request);
     else if (this.#phase === 'connected') this.#requests.sendPing(request);
+    else if (this.#isMoving) this.#requests.deferPing(request);
     else request.rejectConnectionLoss(new Error('there is no connection'));
     return request;
   }
@@ -413,7 +414,7 @@ export class Session implements ConnectionOwner, DialerOwner, DeadlineOwner {
     let delayMs = isReconnect ? this.#ports.random.below(reconnectJitterMs + 1) : 0;
     if (wasConnected) {
       this.#changeState({ status: 'disconnected', cause });
-      if (isMove) this.#requests.rejectPings((request) => request.rejectConnectionLoss(cause));
+      if (isMove) this.#requests.deferPings();
       else this.#requests.rejectOrRetryAll(cause);
     } else if (this.#dialer.recordFailure(cause)) {
       delayMs += retryDelayMs;
