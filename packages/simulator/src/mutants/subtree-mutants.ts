@@ -50,7 +50,7 @@ export const subtreeMutants: readonly Mutant[] = [
     fault: 'a part is recorded only after its reply',
     detectedBy: { violation: 'a roll-back gives the state before' },
     file: 'subtree/apply/record-parts.js',
-    find: 'journal.save({ ...before, sent, witness });',
+    find: 'journal.save({ ...before, sent, witness, marks });',
     replace: '',
   },
   {

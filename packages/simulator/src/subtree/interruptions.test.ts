@@ -124,6 +124,54 @@ for (const [clients, work] of [
   });
 }
 
+/** The value leaves no room in its request for a write to the progress znode. */
+function huge(text: string): string {
+  return text.padEnd(860, '.');
+}
+
+/** The plan has a part for each of three huge values, which it creates or sets. */
+async function hugeValues(script: Script, damage: (path: string) => Promise<unknown>) {
+  const items = ['/app/a', '/app/b', '/app/c'];
+  await script.create('/app');
+  for (const item of items) await script.zk.create(item, huge(item));
+  await script.accident(() => Promise.all(items.map(damage)));
+}
+
+scripted('a resume does not create a consumed huge item again', async (script) => {
+  await hugeValues(script, (path) => script.zk.delete(path));
+  await script.run('begin', ['reply', 2]);
+  assert.equal(script.folder.readJournal()?.progress.witness, undefined);
+  await script.zk.delete('/app/b');
+  assert.deepEqual(await script.finish('resume'), ['/app/b']);
+  assert.deepEqual(await script.names(), ['a', 'c']);
+});
+
+scripted('a resume does not set a huge value again that a client has set back', async (script) => {
+  await hugeValues(script, (path) => script.zk.setData(path, 'wrong'));
+  await script.run('begin', ['reply', 2]);
+  assert.equal(script.folder.readJournal()?.progress.witness, undefined);
+  await script.zk.setData('/app/b', 'wrong');
+  assert.deepEqual(await script.finish('resume'), ['/app/b']);
+  assert.equal((await script.zk.getData('/app/b')).data?.length, 'wrong'.length);
+});
+
+for (const step of ['request', 'reply'] as const) {
+  scripted(`a resume completes huge values after a lost ${step}`, async (script) => {
+    await hugeValues(script, (path) => script.zk.delete(path));
+    await script.run('begin', [step, 2]);
+    await script.create('/app/new');
+    assert.deepEqual(await script.finish('resume'), []);
+    assert.deepEqual(await script.names(), ['a', 'b', 'c', 'new']);
+  });
+
+  scripted(`a roll-back deletes huge values after a lost ${step}`, async (script) => {
+    await hugeValues(script, (path) => script.zk.delete(path));
+    await script.run('begin', [step, 2]);
+    assert.deepEqual(await script.finish('rollBack'), []);
+    assert.deepEqual(await script.names(), []);
+  });
+}
+
 scripted('a resume reports the znodes that an interrupted resume has skipped', async (script) => {
   await wrongValues(script);
   await script.run('begin', ['request', 1]);
@@ -137,7 +185,7 @@ scripted('a resume reports a znode that a part without a witness has left out', 
   await script.run('begin', ['request', 1]);
   await script.zk.setData('/app/a', 'newer');
   await script.run('resume', ['reply', 1]);
-  // A huge value leaves no room for the witness.
+  // Release 0.7.0 records no evidence for a part with a huge value.
   const journal = script.folder.readJournal() as Journal;
   journal.save({ ...journal.progress, witness: undefined });
   assert.deepEqual(await script.finish('resume'), ['/app/a']);

@@ -28,13 +28,13 @@ export interface Progress {
   readonly witness?: Witness | undefined;
   /** The transactions of all written parts. Absent if one of them may be unknown. */
   readonly zxids?: readonly Zxid[] | undefined;
-  /** In place of `witness`, in the journals of earlier releases. */
+  /** In place of `witness`, if there is no progress znode, or the part has no room to write it. */
   readonly marks?: ReadonlyMap<string, Mark> | undefined;
   /** The edits that no run has written, because other clients have done or prevented them. */
   readonly unwritten?: ReadonlySet<number>;
   /** The reasons why edits were skipped. */
   readonly skipped?: ReadonlyMap<number, string>;
-  /** In those journals, the answered part that has created the root of the curtain. */
+  /** In earlier journals, the answered part that has created the root of the curtain. */
   readonly rootZxid?: Zxid | undefined;
   /** The progress of `rollBackJournal`. */
   readonly back?: Progress;

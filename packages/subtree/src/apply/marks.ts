@@ -1,13 +1,27 @@
-/** The evidence for a part without an answer in the journals of earlier releases. */
+/** The evidence for a part without an answer that could not write the progress znode. */
 import { parentOf } from '@meerkat/protocol';
 import type { Edit } from '../plan/edit.ts';
-import type { LiveZnode } from '../tree/live-tree.ts';
+import type { LiveZnode, ReadableTree } from '../tree/live-tree.ts';
+import { Present } from '../tree/present.ts';
 
 /** The numbers of a znode before a part. They show later whether the part has changed it. */
 export type Mark = Pick<
   LiveZnode,
   'czxid' | 'version' | 'aversion' | 'createCounter' | 'childCount'
 >;
+
+/** Returns the marks for the edits of a part. A znode that the session may not read has none. */
+export async function readMarks(
+  tree: ReadableTree,
+  edits: readonly Edit[],
+): Promise<Map<string, Mark>> {
+  const present = new Present({ ...tree, observer: undefined });
+  await present.tryToRead(edits.map(markedPath), false);
+  const marks = new Map<string, Mark>();
+  for (const [path, { czxid, version, aversion, createCounter, childCount }] of present.znodes)
+    marks.set(path, { czxid, version, aversion, createCounter, childCount });
+  return marks;
+}
 
 /**
  * Whether the present proves that a part was not written. A part is atomic, so one edit is enough.
@@ -20,8 +34,9 @@ export function isUnwritten(
   present: ReadonlyMap<string, LiveZnode>,
 ): boolean {
   const children = new Map<string, { created: number; missing: number }>();
-  for (const { type, path } of edits) {
-    const marked = type === 'create' ? parentOf(path) : path;
+  for (const edit of edits) {
+    const { type, path } = edit;
+    const marked = markedPath(edit);
     const [mark, now] = [marks.get(marked), present.get(marked)];
     if (mark === undefined || now?.czxid !== mark.czxid) continue;
     if (type === 'delete') return true;
@@ -38,4 +53,8 @@ export function isUnwritten(
     if (creates < counts.created || deletes < counts.missing) return true;
   }
   return false;
+}
+
+function markedPath({ type, path }: Edit): string {
+  return type === 'create' ? parentOf(path) : path;
 }

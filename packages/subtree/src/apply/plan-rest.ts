@@ -107,9 +107,10 @@ async function examineLastPart({ plan, progress }: Journal, present: Present): P
     .slice(written, sent)
     .filter((_, i) => mayBeWritten(progress, written + i));
   await present.read([...marks.keys(), ...edits.map(({ path }) => path)]);
-  return isUnwritten(edits, marks, present.znodes)
-    ? { ...progress, sent: written, marks: undefined }
-    : progress;
+  if (isUnwritten(edits, marks, present.znodes))
+    return { ...progress, sent: written, marks: undefined };
+  const lastWrites = edits.flatMap(({ path }) => present.znodes.get(path)?.mzxid ?? []);
+  return { ...progress, zxids: zxids && [...zxids, ...lastWrites] };
 }
 
 /**
@@ -138,7 +139,8 @@ async function fitRest(
   const unanswered = plan.edits.slice(written, next.written);
   const doubtful = await fitEdits(unanswered, present);
   const unwritten = new Set([...(progress.unwritten ?? [])].filter((position) => position < sent));
-  // An unanswered part without a witness is planned again, but not the edits that it has left out.
+  // An earlier journal may have no evidence for its unanswered part. That part is planned again,
+  // but not the edits that it has left out.
   const isOpen = (position: number): boolean =>
     position >= next.written && !unwritten.has(position);
   const open = plan.edits.filter((_, position) => isOpen(position));

@@ -2,6 +2,7 @@ import { multiBytes, writesBytes } from '../check/parts.ts';
 import { compareEdits, type Edit } from '../plan/edit.ts';
 import type { LiveTree, Write } from '../tree/live-tree.ts';
 import type { Journal, Witness } from './journal.ts';
+import { readMarks } from './marks.ts';
 import { openProgressZnode, type ProgressPlace } from './progress-znode.ts';
 import type { PartSender } from './write-parts.ts';
 
@@ -25,7 +26,8 @@ export async function recordingSender(
     let end = before.written;
     while (end < edits.length && compareEdits(edits[end] as Edit, lastEdit) <= 0) end++;
     const sent = Math.max(before.sent, end);
-    journal.save({ ...before, sent, witness });
+    const marks = witness ? undefined : await readMarks(tree, edits.slice(before.written, end));
+    journal.save({ ...before, sent, witness, marks });
     const outcome = await tree.write(writes);
     if ('code' in outcome) {
       journal.save(before);
