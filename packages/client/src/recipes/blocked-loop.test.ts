@@ -95,6 +95,30 @@ test('after a block of most of the timeout, only a handshake confirms the sessio
   assert.equal(await second, null);
 });
 
+test('a call right after a block of 2/3 of the timeout has time for its reply', async () => {
+  const { zk, ports, stream } = await connectedClient();
+  ports.clock.skipTo(ports.clock.nowMs() + 6500);
+  const exists = zk.exists('/a');
+  await turn();
+  await ports.pass(100);
+  stream.reply(stream.next().xid, ErrorCode.noNode);
+  assert.equal(await exists, null);
+  assert.equal(zk.state.status, 'connected');
+});
+
+test('calls between repeated blocks do not keep the connection to a silent server', async () => {
+  const { zk, ports } = await connectedClient();
+  const calls = [];
+  for (let round = 0; round < 2; round++) {
+    ports.clock.skipTo(ports.clock.nowMs() + 3200);
+    calls.push(assert.rejects(zk.create('/a'), { name: 'ConnectionLossError' }));
+    await turn();
+    await ports.pass(10);
+  }
+  assert.equal(zk.state.status, 'disconnected');
+  await Promise.all(calls);
+});
+
 /** Returns a client that has left its connection after a long block, and has not dialed yet. */
 async function reconnectingClient(connectString?: string) {
   const client = await connectedClient({ reconnectJitterMs: 1000 }, connectString);

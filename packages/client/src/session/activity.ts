@@ -11,6 +11,8 @@ export class Activity {
   #lastSentMs = 0;
   /** Total duration of the pauses of this process since `#lastReceivedMs`. */
   #pausedMs = 0;
+  /** The first write after a pause since `#lastReceivedMs`; -Infinity if there is none. */
+  #resumedMs = -Infinity;
   /** Whether a server has ever accepted the session. */
   wasConnected = false;
 
@@ -30,9 +32,12 @@ export class Activity {
   onReceived(nowMs: number): void {
     this.#lastReceivedMs = nowMs;
     this.#pausedMs = 0;
+    this.#resumedMs = -Infinity;
   }
 
   onSent(nowMs: number): void {
+    if (nowMs - this.#lastSentMs > this.idleMsMax && this.#resumedMs === -Infinity)
+      this.#resumedMs = nowMs;
     this.#lastSentMs = nowMs;
   }
 
@@ -49,9 +54,12 @@ export class Activity {
     return nowMs - this.#lastReceivedMs;
   }
 
-  /** When a silent server counts as lost. */
+  /**
+   * When a silent server counts as lost. During a pause of this process it had nothing to answer,
+   * so it gets a moment for the first write afterwards.
+   */
   get readDeadlineMs(): number {
-    return this.#lastReceivedMs + this.#timing.readTimeoutMs;
+    return Math.max(this.#lastReceivedMs + this.#timing.readTimeoutMs, this.#resumedMs + lateMs);
   }
 
   /** When to send the next ping. */
