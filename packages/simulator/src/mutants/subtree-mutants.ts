@@ -54,6 +54,17 @@ export const subtreeMutants: readonly Mutant[] = [
     replace: '',
   },
   {
+    name: 'huge-part-without-evidence',
+    fault: 'a part that has no room to write the progress znode is recorded without marks',
+    detectedBy: {
+      script: 'interruptions.test.ts',
+      test: 'a resume does not create a consumed huge item again',
+    },
+    file: 'subtree/apply/record-parts.js',
+    find: 'sent, witness, marks });',
+    replace: 'sent, witness });',
+  },
+  {
     name: 'unanswered-part-repeated',
     fault: 'a part without a reply counts as not written',
     detectedBy: { violation: 'a roll-back gives the state before' },

@@ -32,10 +32,10 @@ export class RandomWrites {
     }
   }
 
-  /** Returns new data. Some of it fills most of a small part. */
+  /** Returns new data. Some of it fills most of a small part, or all of it. */
   data(): string {
     const length = this.#random.percent(40) ? this.#random.below(540) : 0;
-    return `v${++this.#count}`.padEnd(length, '.');
+    return `v${++this.#count}`.padEnd(length < 500 ? length : hugeValueBytes, '.');
   }
 
   async #send(zk: ZooKeeper, root: string, createPercent: number): Promise<unknown> {
@@ -90,3 +90,6 @@ const modes = [
   'container',
   'ephemeral',
 ] as const;
+
+/** A value that leaves little room in a request of 1,024 bytes: too little for some edits. */
+export const hugeValueBytes = 850;
