@@ -185,7 +185,7 @@ scripted('a resume reports a znode that a part without a witness has left out', 
   await script.run('begin', ['request', 1]);
   await script.zk.setData('/app/a', 'newer');
   await script.run('resume', ['reply', 1]);
-  // Release 0.7.0 records no evidence for a part with a huge value.
+  // The first journals have neither a witness nor marks.
   const journal = script.folder.readJournal() as Journal;
   journal.save({ ...journal.progress, witness: undefined });
   assert.deepEqual(await script.finish('resume'), ['/app/a']);
@@ -299,6 +299,34 @@ scripted('a write behind the curtain is not taken for that of a lost request', a
   assert.deepEqual(await script.finish('rollBack'), []);
   await zk.sync();
   assert.equal((await zk.getData('/app')).text, 'newer');
+});
+
+for (const mode of ['resume', 'rollBack'] as const) {
+  scripted(`a ${mode} keeps a write behind the curtain after a huge value`, async (script) => {
+    const { zk } = script;
+    await zk.create('/app', huge('/app'));
+    await script.create('/app/a');
+    const damage = () => Promise.all([zk.setData('/app', 'wrong'), zk.delete('/app/a')]);
+    await script.accident(damage, { curtain: true });
+    // The curtain, the create of `a`, and then the root's data.
+    await script.run('begin', ['reply', 3]);
+    assert.ok(script.folder.readJournal()?.progress.marks?.has('/app'));
+    await zk.setData('/app', 'newer');
+    assert.deepEqual(await script.finish(mode), ['/app']);
+    await zk.sync();
+    assert.equal((await zk.getData('/app')).text, 'newer');
+  });
+}
+
+scripted('a roll-back takes a huge value back, unless a client wrote it too', async (script) => {
+  await hugeValues(script, (path) => script.zk.setData(path, 'wrong'));
+  await script.run('begin', ['reply', 1]);
+  await script.run('resume', ['reply', 1]);
+  await script.zk.setData('/app/b', huge('/app/b'));
+  assert.deepEqual(await script.finish('rollBack'), ['/app/b']);
+  await script.zk.sync();
+  assert.equal((await script.zk.getData('/app/a')).text, 'wrong');
+  assert.equal((await script.zk.getData('/app/b')).text, huge('/app/b'));
 });
 
 /** Another client replaces `/app`. Then a resume closes the curtain, and is interrupted. */

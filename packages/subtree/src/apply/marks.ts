@@ -1,7 +1,7 @@
 /** The evidence for a part without an answer that could not write the progress znode. */
-import { parentOf } from '@meerkat/protocol';
+import { parentOf, type Zxid } from '@meerkat/protocol';
 import type { Edit } from '../plan/edit.ts';
-import type { LiveZnode, ReadableTree } from '../tree/live-tree.ts';
+import type { LiveZnode, Numbers, ReadableTree } from '../tree/live-tree.ts';
 import { Present } from '../tree/present.ts';
 
 /** The numbers of a znode before a part. They show later whether the part has changed it. */
@@ -53,6 +53,27 @@ export function isUnwritten(
     if (creates < counts.created || deletes < counts.missing) return true;
   }
   return false;
+}
+
+/**
+ * Returns the zxids that a written part can have: those of its znodes with no later write.
+ *
+ * @param minimums those of the plan, to which the part raises the versions
+ */
+export function possibleZxids(
+  edits: readonly Edit[],
+  marks: ReadonlyMap<string, Mark>,
+  present: ReadonlyMap<string, LiveZnode>,
+  minimums: ReadonlyMap<string, Numbers>,
+): Zxid[] {
+  return edits.flatMap(({ type, path }) => {
+    const [mark, now] = [marks.get(path), present.get(path)];
+    if (now === undefined) return [];
+    if (type === 'create') return now.mzxid === now.czxid && now.aversion === 0 ? now.mzxid : [];
+    if (type !== 'set' || now.czxid !== mark?.czxid) return [];
+    const version = Math.max(mark.version + 1, minimums.get(path)?.version ?? -Infinity);
+    return now.version === version ? now.mzxid : [];
+  });
 }
 
 function markedPath({ type, path }: Edit): string {

@@ -6,7 +6,7 @@ import { type EditPlan, fitEdits } from '../plan/edit-plan.ts';
 import type { LiveTree, LiveZnode } from '../tree/live-tree.ts';
 import { Present } from '../tree/present.ts';
 import { type Journal, mayBeWritten, type Progress, rollBackJournal } from './journal.ts';
-import { isUnwritten } from './marks.ts';
+import { isUnwritten, possibleZxids } from './marks.ts';
 
 /** The rest of an interrupted run. Its conflicts include those that earlier runs have skipped. */
 export interface RestPlan extends EditPlan {
@@ -109,8 +109,8 @@ async function examineLastPart({ plan, progress }: Journal, present: Present): P
   await present.read([...marks.keys(), ...edits.map(({ path }) => path)]);
   if (isUnwritten(edits, marks, present.znodes))
     return { ...progress, sent: written, marks: undefined };
-  const lastWrites = edits.flatMap(({ path }) => present.znodes.get(path)?.mzxid ?? []);
-  return { ...progress, zxids: zxids && [...zxids, ...lastWrites] };
+  const possible = possibleZxids(edits, marks, present.znodes, plan.minimums);
+  return { ...progress, zxids: zxids && [...zxids, ...possible] };
 }
 
 /**

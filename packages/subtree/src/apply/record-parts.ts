@@ -26,7 +26,9 @@ export async function recordingSender(
     let end = before.written;
     while (end < edits.length && compareEdits(edits[end] as Edit, lastEdit) <= 0) end++;
     const sent = Math.max(before.sent, end);
-    const marks = witness ? undefined : await readMarks(tree, edits.slice(before.written, end));
+    // A mark proves nothing of an edit that an earlier run may have written.
+    const unsent = before.sent > before.written ? [] : edits.slice(before.written, end);
+    const marks = witness ? undefined : await readMarks(tree, unsent);
     journal.save({ ...before, sent, witness, marks });
     const outcome = await tree.write(writes);
     if ('code' in outcome) {
