@@ -12,8 +12,8 @@ export interface FoundChain {
   /** Null if there is none, or it lacks a log: after a crash, or after another program has run. */
   readonly chain: Chain | null;
   /**
-   * What a chain still proves that lacks only later logs. No program appends to an old log, so one
-   * that begins at or before this zxid has nothing after it.
+   * The end of the last closed log, if the chain lacks only later logs. No program appends to an
+   * old log, so those up to this zxid have nothing after it, unless a cut was interrupted.
    */
   readonly closedZxid?: number | undefined;
   /** The separate `dataLogDir` of the last start, if the present one lacks its chain and logs. */

@@ -112,7 +112,7 @@ export function replayLogs(disk: Disk, options: ReplayOptions, sink: RecordSink)
     } finally {
       reader.close();
     }
-    if (isReplaced(file, options)) continue;
+    if (isReplaced(file, options, reader.zxid)) continue;
     if (reader.ending === 'foreign') throw foreignHeader(file);
     if (i < files.length - 1) {
       if (mayLackEnd(disk, file, reader, options.tearBytesMax)) replay.noteBrokenEnd(file, reader);
@@ -127,10 +127,14 @@ export function replayLogs(disk: Disk, options: ReplayOptions, sink: RecordSink)
   return { lastZxid, recordCount, recordBytes, repeatedCount, ...found };
 }
 
-/** Whether the chain shows that a log has nothing to replay, so that damage in it is harmless. */
-function isReplaced({ zxid }: DataFile, options: ReplayOptions): boolean {
+/**
+ * Whether the chain shows that a log has nothing to replay, so that damage in it is harmless.
+ *
+ * @param readZxid the last transaction that was read from it
+ */
+function isReplaced({ zxid }: DataFile, options: ReplayOptions, readZxid: number = zxid): boolean {
   const { chain, closedZxid = -1, fromZxid } = options;
-  if (zxid <= closedZxid) return closedZxid <= fromZxid;
+  if (zxid <= closedZxid) return readZxid <= closedZxid && closedZxid <= fromZxid;
   if (!chain || fromZxid < chain.startZxid || zxid > fromZxid) return false;
   return logsBetween(chain, fromZxid).every(({ firstZxid }) => firstZxid !== zxid);
 }
