@@ -134,7 +134,8 @@ export class ServiceChecker {
     return isClean ? group : null;
   }
 
-  #canWork(group: readonly EnsembleMember[]): boolean {
+  /** @param syncMsMax members with slower disks do not count */
+  #canWork(group: readonly EnsembleMember[], syncMsMax = Infinity): boolean {
     const working = group.filter(
       ({ isDamaged, isEmpty, isPaused, diskDelayMs, diskFault }) =>
         !isDamaged && !isEmpty && !isPaused && diskDelayMs === 0 && diskFault !== fullDisk,
@@ -144,6 +145,7 @@ export class ServiceChecker {
       replica?.member?.context.epochs.currentEpoch ?? 0;
     const areNewKnown = working.length === this.#members.length || !group.some(epochOf);
     const counted = working.filter((member) => {
+      if (member.syncMs > syncMsMax) return false;
       return areNewKnown || epochOf(member) > 0 || !member.config.snapshot.dbAutocreate;
     });
     const ids = counted.filter((each) => this.#isInEachList(each)).map(({ id }) => id);
@@ -151,10 +153,10 @@ export class ServiceChecker {
     return [this.#configurations, ...otherLists].every((voters) => voters.isQuorum(ids));
   }
 
-  /** Whether the disk of a member is too slow for `initLimit`, or one in each of its quorums. */
+  /** Whether a member with a disk that is too slow for `initLimit` has to join first. */
   #needsSlowDisk(member: EnsembleMember, group: readonly EnsembleMember[]): boolean {
-    const fast = group.filter(({ syncMs }) => syncMs <= this.#syncMsMax);
-    return !fast.includes(member) || !this.#canWork(fast);
+    if (member.syncMs > this.#syncMsMax) return true;
+    return !group.some(({ isServing }) => isServing) && !this.#canWork(group, this.#syncMsMax);
   }
 
   /** While the lines differ, the promise is for the voters that all lists have. */

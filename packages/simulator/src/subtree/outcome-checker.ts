@@ -1,7 +1,7 @@
 import { isInSubtree, parentOf } from '@meerkat/protocol';
 import { type AttemptTruth, type Field, fields, lasting } from './attempt-truth.ts';
 import type { Run } from './job.ts';
-import { hugeValueBytes } from './random-writes.ts';
+import { refusesHugeValue } from './random-writes.ts';
 import { isWider, withRead } from './readers.ts';
 import type { ZnodeState } from './timeline.ts';
 
@@ -37,9 +37,7 @@ function checkRefusal(truth: AttemptTruth, error: string): void {
     const isEphemeral = timeline.at(path, job.badZxid)?.kind === 'ephemeral';
     return isEphemeral || wouldExpose(truth, path) || truth.others(path, job.badZxid).length > 0;
   });
-  const isTooLarge = [...error.matchAll(/^(\S+) needs a request of/gm)].some(
-    ([, path = '']) => truth.good(path)?.data.length === hugeValueBytes,
-  );
+  const isTooLarge = refusesHugeValue(error, job.maxBuffer, (path) => truth.good(path)?.data);
   truth.demand(hasCause || isTooLarge, 'a command refuses only for a cause', job.path);
   for (const [, path = ''] of error.matchAll(/^(\S+) has a wider ACL/gm)) {
     const isExposing = wouldExpose(truth, path) || truth.others(path, job.badZxid).length > 0;

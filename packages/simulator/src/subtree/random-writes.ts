@@ -92,4 +92,15 @@ const modes = [
 ] as const;
 
 /** A value that leaves little room in a request of 1,024 bytes: too little for some edits. */
-export const hugeValueBytes = 850;
+const hugeValueBytes = 850;
+
+/** Whether an error rightly refuses a znode whose value leaves too little room in a request. */
+export function refusesHugeValue(
+  error: string,
+  maxBuffer: number,
+  dataOf: (path: string) => string | undefined,
+): boolean {
+  return [...error.matchAll(/^(\S+) needs a request of (\d+) bytes/gm)].some(
+    ([, path = '', bytes]) => Number(bytes) > maxBuffer && dataOf(path)?.length === hugeValueBytes,
+  );
+}

@@ -2,7 +2,7 @@ import { formatZxid, isInSubtree, joinPaths, parentOf } from '@meerkat/protocol'
 import { demand, textOf } from '@meerkat/world';
 import { lasting } from './attempt-truth.ts';
 import type { SeriesJob, SeriesRun } from './job.ts';
-import { hugeValueBytes } from './random-writes.ts';
+import { refusesHugeValue } from './random-writes.ts';
 import { isExposed, isWider } from './readers.ts';
 import { aclText, type Revision, type Timeline, type ZnodeState } from './timeline.ts';
 
@@ -166,10 +166,10 @@ export class SeriesChecker {
       });
     }
     if (at(root) === null || (target !== root && at(target) !== null)) return true;
-    const paths = this.#timeline.paths.filter((path) => isInSubtree(path, root));
-    if (command === 'copy' && this.#run.error?.includes('needs a request of'))
-      return paths.some((path) => at(path)?.data.length === hugeValueBytes);
+    const copied = (path: string) => at(this.#sourceOf(path))?.data;
+    if (command === 'copy') return refusesHugeValue(this.#run.error ?? '', maxBuffer, copied);
     if (command !== 'move') return false;
+    const paths = this.#timeline.paths.filter((path) => isInSubtree(path, root));
     return maxBuffer === 1024 || paths.some((path) => at(path)?.kind === 'ephemeral');
   }
 
