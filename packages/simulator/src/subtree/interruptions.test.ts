@@ -301,21 +301,28 @@ scripted('a write behind the curtain is not taken for that of a lost request', a
   assert.equal((await zk.getData('/app')).text, 'newer');
 });
 
-for (const mode of ['resume', 'rollBack'] as const) {
-  scripted(`a ${mode} keeps a write behind the curtain after a huge value`, async (script) => {
-    const { zk } = script;
-    await zk.create('/app', huge('/app'));
-    await script.create('/app/a');
-    const damage = () => Promise.all([zk.setData('/app', 'wrong'), zk.delete('/app/a')]);
-    await script.accident(damage, { curtain: true });
-    // The curtain, the create of `a`, and then the root's data.
-    await script.run('begin', ['reply', 3]);
-    assert.ok(script.folder.readJournal()?.progress.marks?.has('/app'));
-    await zk.setData('/app', 'newer');
-    assert.deepEqual(await script.finish(mode), ['/app']);
-    await zk.sync();
-    assert.equal((await zk.getData('/app')).text, 'newer');
-  });
+for (const [mode, step] of [
+  ['resume', 'reply'],
+  ['rollBack', 'reply'],
+  ['rollBack', 'request'],
+] as const) {
+  scripted(
+    `a ${mode} keeps a write behind the curtain after the lost ${step} of a huge value`,
+    async (script) => {
+      const { zk } = script;
+      await zk.create('/app', huge('/app'));
+      await script.create('/app/a');
+      const damage = () => Promise.all([zk.setData('/app', 'wrong'), zk.delete('/app/a')]);
+      await script.accident(damage, { curtain: true });
+      // The curtain, the create of `a`, and then the root's data.
+      await script.run('begin', [step, 3]);
+      assert.ok(script.folder.readJournal()?.progress.marks?.has('/app'));
+      await zk.setData('/app', 'newer');
+      assert.deepEqual(await script.finish(mode), ['/app']);
+      await zk.sync();
+      assert.equal((await zk.getData('/app')).text, 'newer');
+    },
+  );
 }
 
 scripted('a roll-back takes a huge value back, unless a client wrote it too', async (script) => {

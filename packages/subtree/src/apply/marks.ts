@@ -70,7 +70,8 @@ export function possibleZxids(
     const [mark, now] = [marks.get(path), present.get(path)];
     if (now === undefined) return [];
     if (type === 'create') return now.mzxid === now.czxid && now.aversion === 0 ? now.mzxid : [];
-    if (type !== 'set' || now.czxid !== mark?.czxid) return [];
+    // Behind a curtain, no data shows whether the one write was that of another client.
+    if (type !== 'set' || now.czxid !== mark?.czxid || now.data === undefined) return [];
     const version = Math.max(mark.version + 1, minimums.get(path)?.version ?? -Infinity);
     return now.version === version ? now.mzxid : [];
   });
