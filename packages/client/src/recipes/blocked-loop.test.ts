@@ -162,6 +162,14 @@ test('ping() fails if the client cannot connect again after a long block', async
   await failed;
 });
 
+test('a ping whose connection is lost counts as sent', async () => {
+  const { zk, stream } = await connectedClient();
+  const failed = assert.rejects(zk.ping(), /CONNECTIONLOSS, the connection was lost/);
+  await turn();
+  await stream.fail();
+  await failed;
+});
+
 test('close() while the client connects again sends the earlier calls, and ends the session', async () => {
   const { zk, ports } = await reconnectingClient();
   const deleted = zk.delete('/a');

@@ -21,6 +21,7 @@ export class Pings {
 
   /** Sends a ping. @param request null for a ping that only keeps the session alive */
   send(queue: RequestQueue, nowMs: number, request: Request<null, number> | null): void {
+    if (request !== null) request.xid = SpecialXid.ping;
     this.#unanswered.push({ sentMs: nowMs, request });
     queue.sendPacket(writePing);
   }
