@@ -103,7 +103,7 @@ test('the index of docs/reference/commands.md has exactly the commands of the he
 });
 
 test('only the upgrade notes name earlier releases of Meerkat', () => {
-  const naming = pages().filter((page) => /(?<![\d.])0\.[1-7]\.0\b/.test(textOf(page)));
+  const naming = pages().filter((page) => /(?<![\d.])0\.[1-8]\.0\b/.test(textOf(page)));
   assert.deepEqual(naming.map(repositoryPath), ['docs/reference/upgrading.md']);
 });
 
