@@ -44,6 +44,9 @@ const writers: Readonly<Record<string, Writer>> = {
   'adopted-folder': records.adoptedFolder,
   'restore-claim': operations.restoreClaim,
   'service-account': records.serviceAccount,
+  chain: servers.chain,
+  journal: operations.journal,
+  'supervised-store': operations.supervisedStore,
 };
 
 const [checkout, name] = process.argv.slice(2);

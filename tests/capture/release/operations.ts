@@ -2,18 +2,20 @@
 
 import assert from 'node:assert/strict';
 import { randomBytes } from 'node:crypto';
-import { readFileSync, renameSync, writeFileSync } from 'node:fs';
+import { existsSync, mkdirSync, readFileSync, renameSync, writeFileSync } from 'node:fs';
 import { createConnection, createServer } from 'node:net';
 import { join } from 'node:path';
 import { pipeline } from 'node:stream';
+import { setTimeout as delay } from 'node:timers/promises';
 import type * as Archive from '@meerkat/archive';
 import { keeperOperations as keeper, operations } from '@meerkat/simulator';
 import type * as Stores from '#packages/cli/dist/past/open-repository.js';
-import { filesIn } from '../../harness/paths.ts';
+import type * as Plans from '#packages/cli/dist/past/subtree/plan-folder.js';
 import { freePort } from '../../harness/ports.ts';
 import { RunningProgram } from '../../harness/running-program.ts';
 import { until } from '../../harness/until.ts';
 import { adminKeys } from '../../support/admin/admin-servers.ts';
+import { backupKeys, untilStored } from '../../support/archive/supervised-backup.ts';
 import {
   auditConfig,
   type Expected,
@@ -121,6 +123,39 @@ export async function restoreClaim(release: Release, folder: string): Promise<Ex
   return { facts: await RestoredLine.claim(line, 2) };
 }
 
+/**
+ * The store of a server with `backup.store`, with `pruning.json` and `writers/`. Its archiver has
+ * answered one call in `calls/`. The other call is that of a restore after the server's end, which
+ * has begun the last timeline.
+ */
+export async function supervisedStore(release: Release, folder: string): Promise<Expected> {
+  const store = join(folder, 'store');
+  mkdirSync(store);
+  const server = await release.start(folder, backupKeys(store));
+  const zk = await release.connect(server);
+  await writeChanges(zk, '/app');
+  const tree = await readTree(zk, '/app');
+  await zk.close();
+  await untilStored(server, await server.zxid());
+  await until('the server decides on pruning', () => existsSync(join(store, 'pruning.json')));
+
+  const archive = (await release.load('archive/dist/index.js')) as typeof Archive;
+  const stores = (await release.load('cli/dist/past/open-repository.js')) as typeof Stores;
+  const repository = await stores.openRepository(store);
+  const { objects } = repository;
+  const writers = await archive.listWriters(objects);
+  const answer = await archive.callArchivers(objects, writers, delay);
+  assert.ok(answer);
+  await server.stop();
+  await runIn(folder, release.command, 'restore zoo.cfg --source store --at latest --apply');
+  const calls = await archive.openCalls(objects.store);
+  assert.equal(calls.length, 1);
+  const restore = (await archive.RestoredLine.newest(repository))?.facts;
+  assert.ok(restore?.lastZxid);
+  keepOnly(folder, 'store');
+  return { tree, facts: { writers, answer, calls, restore } };
+}
+
 /** A store with the result of a drill. */
 export async function drills(release: Release, folder: string): Promise<Expected> {
   await writeStore(release, folder);
@@ -193,15 +228,14 @@ export async function plans(release: Release, folder: string): Promise<Expected>
   await runIn(folder, release.command, `${undo} --server ${server.connectString}`);
 
   await zk.deleteTree('/parts');
-  let parts = 0;
+  const port = await freePort();
+  const files = await planFolderOf(release, join(folder, 'interrupted'), `${server.host}:${port}`);
   const proxy = createServer((socket) => {
     pipeline(socket, createConnection(server.port, server.host), socket, () => {});
     socket.on('data', () => {
-      const hasJournal = filesIn(folder).some((file) => file.endsWith('progress'));
-      if (hasJournal && ++parts === 2) restore.signal('SIGKILL');
+      if ((files.readJournal()?.progress.written ?? 0) > 0) restore.signal('SIGKILL');
     });
   });
-  const port = await freePort();
   proxy.listen(port, server.host);
   const line = `undo subtree /parts --at 0x${before.toString(16)} --source data --journal interrupted --server ${server.host}:${port} --max-buffer 1024 --apply`;
   const restore = new RunningProgram(line.split(' '), folder, release.command, {
@@ -215,13 +249,77 @@ export async function plans(release: Release, folder: string): Promise<Expected>
   await server.stop();
   keepOnly(folder, 'data', 'shown', 'interrupted');
   keepOnly(server.dataDirectory, 'version-2');
-  const [journal = ''] = filesIn(join(folder, 'interrupted')).map((file) => file.split('/')[0]);
-  keepOnly(join(folder, 'interrupted', journal), 'plan', 'progress');
+  keepOnly(files.path, 'plan', 'progress');
   return {
     tree,
     zxid,
     facts: { shown: server.connectString, interrupted: `${server.host}:${port}` },
   };
+}
+
+/**
+ * A data directory, and the journal of an `undo subtree` that was killed while it waited for the
+ * reply to a written part. The plan narrows the ACL of `/parts/secret`, creates the deleted znodes,
+ * and then writes the secret. The expected tree is the one before these mishaps.
+ */
+export async function journal(release: Release, folder: string): Promise<Expected> {
+  const server = await release.start(folder);
+  const zk = await release.connect(server);
+  const names = Array.from({ length: 8 }, (_, index) => `/parts/${index}`);
+  await zk.create('/parts');
+  for (const path of names) await zk.create(path, path.repeat(40));
+  await zk.create('/parts/secret', 'private', { acl: [{ scheme: 'auth', id: '', perms: 31 }] });
+  const [tree, before] = [await readTree(zk, '/parts'), await server.zxid()];
+  for (const path of names) await zk.delete(path);
+  await zk.setData('/parts/secret', 'public');
+  await zk.setAcl('/parts/secret', [{ scheme: 'world', id: 'anyone', perms: 31 }]);
+  const damaged = await readTree(zk, '/parts');
+
+  const port = await freePort();
+  const address = `${server.host}:${port}`;
+  const files = await planFolderOf(release, join(folder, 'journal'), address);
+  const proxy = createServer((socket) => {
+    const upstream = createConnection(server.port, server.host);
+    pipeline(socket, upstream, () => {});
+    upstream.on('data', (reply: Buffer) => {
+      // The answered parts are the ACL, and the first multi.
+      const { witness, zxids = [] } = files.readJournal()?.progress ?? {};
+      if (witness !== undefined && zxids.length === 2) undo.signal('SIGKILL');
+      else socket.write(reply);
+    });
+  });
+  proxy.listen(port, server.host);
+  const line = `undo subtree /parts --at 0x${before.toString(16)} --acl --source data --journal journal --server ${address} --max-buffer 1024 --apply`;
+  const undo = new RunningProgram(line.split(' '), folder, release.command, {
+    MEERKAT_AUTH: `digest ${superuser}`,
+  });
+  await undo.exitCode;
+  assert.equal(undo.ending, 'SIGKILL', undo.output);
+  proxy.close();
+
+  const { plan, progress } = files.readJournal() ?? assert.fail('the run has left no journal');
+  const { version } = (await zk.getData(progress.place?.path ?? '')).stat;
+  assert.equal(version - 1, progress.witness?.version, 'the last part is written');
+  const [answered, unanswered] = [progress.written - 1, progress.written].map((position) => {
+    assert.equal(plan.edits[position]?.type, 'create');
+    return plan.edits[position].path;
+  });
+  await zk.close();
+  await server.stop();
+  keepOnly(folder, 'data', 'journal');
+  keepOnly(server.dataDirectory, 'version-2');
+  keepOnly(files.path, 'plan', 'progress');
+  return { tree, facts: { address, answered, unanswered, damaged } };
+}
+
+/** Returns the files that `undo subtree /parts` keeps with these `--journal` and `--server`. */
+async function planFolderOf(
+  release: Release,
+  parent: string,
+  server: string,
+): Promise<Plans.PlanFolder> {
+  const plans = (await release.load('cli/dist/past/subtree/plan-folder.js')) as typeof Plans;
+  return new plans.PlanFolder({ journal: parent, server }, '/parts');
 }
 
 /** The result of `restore --clone`, with the files `cloned` and `restored`. */

@@ -22,7 +22,7 @@ import {
   tlsOfUser,
   workFolder,
 } from '../../support/stored-data.ts';
-import { keepOnly, type Release, withPreload, writeAllKinds } from './release.ts';
+import { keepOnly, type Release, withPreload, writeAllKinds, writeChanges } from './release.ts';
 
 /** A data directory after `kill -9`, with `/snapshot` only in a snapshot and `/log` in a log. */
 export async function standalone(
@@ -35,6 +35,23 @@ export async function standalone(
   keepOnly(folder, 'data');
   keepOnly(server.dataDirectory, 'version-2');
   return expected;
+}
+
+/** A data directory after `kill -9`, whose `chain` names a closed log and an open one. */
+export async function chain(release: Release, folder: string): Promise<Expected> {
+  const server = await release.start(folder);
+  let tree: Expected['tree'] = [];
+  for (const root of ['/closed', '/open']) {
+    const zk = await release.connect(server);
+    await writeChanges(zk, root);
+    tree = await readTree(zk);
+    await zk.close();
+    await server.kill();
+    if (root === '/closed') await server.restart();
+  }
+  keepOnly(folder, 'data');
+  keepOnly(server.dataDirectory, 'version-2');
+  return { tree };
 }
 
 /** The member that is left after a reconfiguration, with the logs of two epochs. */

@@ -1,6 +1,7 @@
 import assert from 'node:assert/strict';
 import { createHash } from 'node:crypto';
 import {
+  cpSync,
   existsSync,
   mkdirSync,
   readdirSync,
@@ -10,9 +11,16 @@ import {
   statSync,
   writeFileSync,
 } from 'node:fs';
-import { dirname, join } from 'node:path';
+import { basename, dirname, join } from 'node:path';
 import { type TestContext, test } from 'node:test';
-import { DrillJournal, RestoredLine } from '@meerkat/archive';
+import {
+  allowsDefaultPrune,
+  callArchivers,
+  DrillJournal,
+  listWriters,
+  openCalls,
+  RestoredLine,
+} from '@meerkat/archive';
 import { readStatus } from '@meerkat/archive/member-files';
 import {
   ConnectionLossError,
@@ -26,6 +34,7 @@ import {
 import { ConfigCenter } from '@meerkat/client/recipes';
 import { isDecidedAutomatically, isRestoredEpoch } from '@meerkat/engine';
 import { NodeDisk } from '@meerkat/server';
+import { IndexFile } from '#packages/archive/dist/history/index/index-file.js';
 import { Installation } from '#packages/cli/dist/commands/set-up/installation.js';
 import { readMemberDirectory } from '#packages/cli/dist/commands/set-up/member-directory.js';
 import { accountName, readAccount } from '#packages/cli/dist/folder/account-file.js';
@@ -49,7 +58,7 @@ import { patienceMs, until } from '../../harness/until.ts';
 import { adminKeys } from '../../support/admin/admin-servers.ts';
 import { ArchiverProcess } from '../../support/archive/backup-commands.ts';
 import { drillEntries } from '../../support/archive/supervised-backup.ts';
-import { logFiles } from '../../support/log-files.ts';
+import { logFiles, newestLog } from '../../support/log-files.ts';
 import {
   addressWithPorts,
   auditConfig,
@@ -62,6 +71,7 @@ import {
   runIn,
   serverConfig,
   tlsOfUser,
+  workFolder,
   writeAudited,
   type Znode,
 } from '../../support/stored-data.ts';
@@ -101,6 +111,9 @@ const checks: Readonly<Record<string, Check>> = {
   'adopted-folder': adoptedFolder,
   'restore-claim': restoreClaim,
   'service-account': serviceAccount,
+  chain,
+  journal: subtreeJournal,
+  'supervised-store': supervisedStore,
 };
 
 /** The extracted archives, the oldest first. */
@@ -176,6 +189,17 @@ function assertReadsHistoryIds(folder: string): void {
 async function dataDirectory(t: TestContext, folder: string, expected: Expected): Promise<void> {
   const { server, zk } = await serve(t, folder);
   await assertWhole(server.connectString, zk, expected);
+}
+
+/** The snapshot and the closed log fit together, so only the chain shows that a log is missing. */
+async function chain(t: TestContext, folder: string, { tree }: Expected): Promise<void> {
+  const copy = workFolder();
+  cpSync(folder, copy, { recursive: true });
+  const log = newestLog(join(copy, 'data/version-2'));
+  rmSync(log);
+  await assert.rejects(serve(t, copy), (error: Error) => error.message.includes(basename(log)));
+  const { zk } = await serve(t, folder);
+  assert.deepEqual(await readTree(zk), tree);
 }
 
 async function member(t: TestContext, folder: string, expected: Expected): Promise<void> {
@@ -274,12 +298,15 @@ async function backup(t: TestContext, folder: string, expected: Expected): Promi
 async function history(t: TestContext, folder: string, expected: Expected): Promise<void> {
   const index = join(folder, 'data/history/index.1');
   const { ino } = statSync(index);
+  const hasTimes = readText(index).startsWith('MKI2');
+  const { times } = new IndexFile(new NodeDisk(), index);
   await assertOutputs(folder, expected);
   assert.equal(statSync(index).ino, ino, 'the index was replaced');
   // The same queries do replace an index that they cannot use.
   writeFileSync(index, '');
   await assertOutputs(folder, expected);
   assert.ok(statSync(index).size > 0);
+  if (hasTimes) assert.deepEqual(times, new IndexFile(new NodeDisk(), index).times);
 
   // Without the authors, only sessions.log has the addresses.
   rmSync(join(folder, 'data/history'), { recursive: true });
@@ -304,18 +331,68 @@ async function plans(t: TestContext, folder: string, expected: Expected): Promis
     ['interrupted', '/parts', 'undo subtree /parts --resume'],
   ] as const;
   for (const [journal, subject, line] of runs) {
-    // The name of a plan depends on the address of its server.
-    const pathFor = (address: string | undefined): string => {
-      const hash = createHash('sha256').update(`${address} ${subject}`).digest('hex');
-      return join(folder, journal, `plan-${hash.slice(0, 16)}`);
-    };
-    const path = pathFor(server.connectString);
-    renameSync(pathFor((expected.facts as Record<string, string>)[journal]), path);
+    const address = (expected.facts as Record<string, string>)[journal] ?? '';
+    const path = movePlan(join(folder, journal), subject, address, server.connectString);
     const options = `--journal ${journal} --server ${server.connectString} --apply`;
     await runIn(folder, meerkatCommand, `${line} ${options}`);
     assert.ok(!existsSync(path), `the plan in ${journal} was not used`);
   }
   assert.deepEqual(contentOf(await readTree(zk)), contentOf(expected.tree));
+}
+
+/** The name of a plan depends on the address of its server. Returns the new path. */
+function movePlan(parent: string, subject: string, from: string, to: string): string {
+  const pathFor = (address: string): string => {
+    const hash = createHash('sha256').update(`${address} ${subject}`).digest('hex');
+    return join(parent, `plan-${hash.slice(0, 16)}`);
+  };
+  renameSync(pathFor(from), pathFor(to));
+  return pathFor(to);
+}
+
+interface JournalFacts {
+  readonly address: string;
+  /** A znode of the last part whose reply the run has got, and a znode of the next part. */
+  readonly answered: string;
+  readonly unanswered: string;
+  /** The subtree before the run. */
+  readonly damaged: readonly Znode[];
+}
+
+/** Ends the run in both directions, after changes that only the fields of the journal reveal. */
+async function subtreeJournal(t: TestContext, folder: string, expected: Expected): Promise<void> {
+  const { address, answered, unanswered, damaged } = expected.facts as JournalFacts;
+  const { tree = [] } = expected;
+  const finish = async (
+    option: string,
+    change: (zk: ZooKeeper) => Promise<unknown>,
+    skipped?: string,
+  ) => {
+    const copy = workFolder();
+    cpSync(folder, copy, { recursive: true });
+    const { server, zk } = await serve(t, copy);
+    const path = movePlan(join(copy, 'journal'), '/parts', address, server.connectString);
+    await change(zk);
+    const options = `--journal journal --server ${server.connectString} --apply`;
+    const run = runIn(copy, meerkatCommand, `undo subtree /parts ${option} ${options}`);
+    if (skipped === undefined) await run;
+    else await assert.rejects(run, new RegExp(`exit code 1.*skipped: ${skipped} has changed`, 's'));
+    assert.ok(!existsSync(path), 'the journal was not used');
+    assert.doesNotMatch((await zk.getChildren('/zookeeper')).join(), /meerkat-progress/);
+    return contentOf(await readTree(zk, '/parts'));
+  };
+
+  // Only `witness` shows that the run has created this znode, and so must not create it again.
+  assert.deepEqual(
+    await finish('--resume', (zk) => zk.delete(unanswered)),
+    contentOf(tree.filter(({ path }) => path !== unanswered)),
+  );
+  // Only `zxids` shows that another client has written the same value, so this znode must stay.
+  const kept = tree.filter(({ path }) => path === answered);
+  assert.deepEqual(
+    await finish('--roll-back', (zk) => zk.setData(answered, kept[0]?.data ?? null), answered),
+    contentOf(damaged.toSpliced(1, 0, ...kept)),
+  );
 }
 
 async function clone(t: TestContext, folder: string, { tree, facts }: Expected): Promise<void> {
@@ -471,6 +548,32 @@ async function restoreClaim(_: TestContext, folder: string, { facts }: Expected)
   const line = await (await openRepository(join(folder, 'store'))).currentLine();
   assert.ok(line);
   assert.equal(await RestoredLine.claim(line, 3), facts);
+}
+
+async function supervisedStore(t: TestContext, folder: string, expected: Expected): Promise<void> {
+  const facts = expected.facts as Record<'writers' | 'answer' | 'calls' | 'restore', unknown>;
+  const store = join(folder, 'store');
+  const repository = await openRepository(store);
+  const { objects } = repository;
+  // Without `pruning.json`, a server that has `backup.keep` would rule the default period out.
+  assert.equal(await allowsDefaultPrune(repository, null, Date.now()), true);
+  const writers = await listWriters(objects);
+  assertHas(writers, facts.writers);
+  assert.deepEqual(await openCalls(objects.store), facts.calls);
+  assertHas((await RestoredLine.newest(repository))?.facts, facts.restore);
+
+  // A new call gets the stored answer.
+  const before = filesIn(store);
+  const answer = before.find((key) => key.endsWith('.answer.json')) ?? '';
+  const copyAnswer = async (): Promise<void> => {
+    const call = (await openCalls(objects.store)).find((key) => !before.includes(key)) ?? '';
+    cpSync(join(store, answer), join(store, call.replace(/json$/, 'answer.json')));
+  };
+  assertHas(await callArchivers(objects, writers, copyAnswer), facts.answer);
+
+  await runIn(folder, meerkatCommand, 'backup get restored/data --store store --at latest');
+  const { zk } = await serve(t, join(folder, 'restored'));
+  assert.deepEqual(contentOf(await readTree(zk, '/app')), contentOf(expected.tree));
 }
 
 async function serviceAccount(_: TestContext, folder: string, { facts }: Expected): Promise<void> {
