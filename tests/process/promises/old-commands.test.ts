@@ -27,10 +27,6 @@ import { helpRecord } from './surface/help-record.ts';
  */
 
 const skip = !isInHistory(releaseRevision) && `this clone lacks ${releaseRevision}`;
-/** Up to 0.7.0, a page of the manual had the help. */
-const reference = isInHistory(`${releaseRevision}:${helpRecord}`)
-  ? helpRecord
-  : 'docs/reference/commands.md';
 
 function unlistedBreaks(uses: readonly CommandUse[], rows: readonly Removal[]): string[] {
   return uses.flatMap((use) => {
@@ -42,7 +38,7 @@ function unlistedBreaks(uses: readonly CommandUse[], rows: readonly Removal[]): 
 
 test(`the commands in the pages of ${newestRelease} are accepted or listed`, { skip }, () => {
   const isPage = /^(README.*|packages\/\w+\/README|(docs\/(guides|reference)|examples)\/.*)\.md$/;
-  const pages = releaseFiles().filter((path) => isPage.test(path) && path !== reference);
+  const pages = releaseFiles().filter((path) => isPage.test(path));
   const uses = pages.map(readReleaseFile).flatMap(usesInPage);
   assert.ok(uses.filter(({ kind }) => kind === 'line').length > 100);
   assert.ok(uses.filter(({ kind }) => kind === 'mention').length > 100);
@@ -52,7 +48,7 @@ test(`the commands in the pages of ${newestRelease} are accepted or listed`, { s
 test(`the options and examples in the help of ${newestRelease} are accepted or listed`, {
   skip,
 }, () => {
-  const uses = usesInReference(readReleaseFile(reference));
+  const uses = usesInReference(readReleaseFile(helpRecord));
   assert.ok(uses.length > 400);
   assert.deepEqual(unlistedBreaks(uses, removals), []);
 });

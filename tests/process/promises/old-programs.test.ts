@@ -32,8 +32,8 @@ const examples = [
   'work-queue',
 ];
 
-/** Pages whose examples need only the common declarations. Only 0.7.0 has the first one. */
-const pages = ['docs/reference/testing.md', 'packages/client/README.md'];
+/** Pages whose examples need only the common declarations. */
+const pages = ['packages/client/README.md'];
 
 /** The page with the equivalents of other clients. */
 const tables = 'examples/other-clients.md';
@@ -62,9 +62,7 @@ test(`the programs in the pages of ${release} compile and print their output`, {
   skip,
 }, async (t) => {
   const blocks = [
-    ...pages
-      .filter((page) => releaseFiles(page).length > 0)
-      .flatMap((page) => blocksOfDocument(`${folder}/${page}`)),
+    ...pages.flatMap((page) => blocksOfDocument(`${folder}/${page}`)),
     ...fragmentPages
       .flatMap((page) => blocksOfDocument(`${folder}/${page}`))
       .filter(({ isRun }) => isRun),

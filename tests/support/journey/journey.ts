@@ -8,7 +8,6 @@ import type { Cluster } from '@meerkat/api';
 
 import { until } from '../../harness/until.ts';
 import { scriptsOf } from '../guides.ts';
-import { releaseFiles } from '../releases.ts';
 import { hasPackage, Machines, operator } from './machines.ts';
 
 /** The answer of the application to a command. */
@@ -24,14 +23,7 @@ interface WriterReport {
 /** The guides for an ensemble on machines. Others have tests of their own. */
 const guides = 'production backup monitoring maintenance recovery migrating'
   .split(' ')
-  .map((name) => `guides/${name}.md`)
-  .concat(process.env.GUIDES === 'release' ? formerGuides() : []);
-
-/** The guides that are now parts of others, if the newest release has them. */
-function formerGuides(): string[] {
-  const paths = releaseFiles('docs/guides/security.md', 'docs/guides/troubleshooting.md');
-  return paths.map((path) => path.replace('docs/', ''));
-}
+  .map((name) => `guides/${name}.md`);
 
 /** The sections that are not for an ensemble of `meerkat init`, or need no machines. */
 const otherHeadings = [

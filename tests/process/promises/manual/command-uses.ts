@@ -26,18 +26,11 @@ export function usesInPage(page: string): CommandUse[] {
 
 /** Returns each command, option and example in a record of the help. */
 export function usesInReference(page: string): CommandUse[] {
-  const [shared = '', ...sections] = page.split(/^#+ meerkat /m);
-  const connection = flagsIn(/^Connection:(\n .*)+/m.exec(shared)?.[0] ?? '');
+  const [, ...sections] = page.split(/^#+ meerkat /m);
   return sections.flatMap((section) => {
     const name = section.slice(0, section.indexOf('\n')).split(' ');
-    const common = /^\[Common options\].*/m.exec(section)?.[0].match(/--[\w-]+/g) ?? [];
-    const flags = [
-      ...flagsIn(section),
-      ...common,
-      ...(section.includes('(#connection)') ? connection : []),
-    ];
     return [
-      ...[name, ...flags.map((flag) => [...name, flag])].map(
+      ...[name, ...flagsIn(section).map((flag) => [...name, flag])].map(
         (words): CommandUse => ({ kind: 'reference', words }),
       ),
       ...usesOf('line', examplesIn(section)),
@@ -45,9 +38,7 @@ export function usesInReference(page: string): CommandUse[] {
   });
 }
 
-/** The help of the shell also lists the options of its commands, after its first block. */
-function flagsIn(section: string): string[] {
-  const [help = ''] = section.split(/^```\n/m);
+function flagsIn(help: string): string[] {
   return (help.match(/(?<=^ {2})-[\w-]+(, -[\w-]+)*/gm) ?? []).flatMap((each) => each.split(', '));
 }
 
