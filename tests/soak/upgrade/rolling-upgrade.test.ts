@@ -1,6 +1,7 @@
 import assert from 'node:assert/strict';
 import { readFileSync } from 'node:fs';
 import { test } from 'node:test';
+import { connect } from '@meerkat/client';
 import { Ensemble } from '../../harness/ensemble.ts';
 import { meerkatCommand } from '../../harness/running-program.ts';
 import type { ServerProcess } from '../../harness/server-process.ts';
@@ -13,13 +14,14 @@ import {
   releaseRevision,
 } from '../../support/releases.ts';
 import { replaceAll } from '../../support/replace-all.ts';
+import { takesSession } from '../../support/security/computed-password.ts';
 import { assertSameTrees } from '../../support/trees.ts';
 
 /*
  * Replaces three members of the newest release by the present code one by one, and back, while
  * clients write. No acknowledged write, session, ephemeral node or watch may be lost. The leader is
  * replaced last, so the release leads the mixed ensemble on the way up, and the present code on the
- * way back.
+ * way back. Session passwords stay secret all the time.
  */
 
 const isKnown = isInHistory(releaseRevision);
@@ -36,6 +38,8 @@ test(`three members of ${newestRelease} are upgraded and go back under load`, {
     memberOptions: () => ({ command: old }),
   });
   await ensemble.start();
+  for (const member of ensemble.members)
+    await until('the passwords are secret', () => givesSecretPassword(member));
   const load = await Load.begin(ensemble.connectString, 6);
   t.after(() => load.close());
   const mixedLeaders = new Set<string | undefined>();
@@ -46,6 +50,8 @@ test(`three members of ${newestRelease} are upgraded and go back under load`, {
       ensemble.members.map(({ command }) => command[1]),
     );
     if (new Set(scripts).size > 1) mixedLeaders.add(scriptOf(await ensemble.leader()));
+    for (const member of ensemble.members)
+      assert.ok(await givesSecretPassword(member), member.name);
   };
   await inspect();
   for (const command of [meerkatCommand, old]) {
@@ -57,10 +63,6 @@ test(`three members of ${newestRelease} are upgraded and go back under load`, {
     await replaceAll(ensemble, load, change, inspect);
     await load.pauseAndCheck(ensemble.connectString);
     await assertSameTrees(ensemble);
-    if (command === old) continue;
-    const isSecret = (): boolean =>
-      ensemble.members.every(({ log }) => log.includes('sessions have secret passwords'));
-    await until('the clients have secret passwords', isSecret);
   }
   assert.deepEqual(mixedLeaders, new Set([old[1], meerkatCommand[1]]));
   t.diagnostic(`${load.acknowledged} writes acknowledged, ${load.losses} answers lost`);
@@ -75,6 +77,13 @@ test(`three members of ${newestRelease} are upgraded and go back under load`, {
     assert.deepEqual(await assertSameTrees(ensemble), tree);
   }
 });
+
+/** Whether a member protects a new session from the password that follows from its id. */
+async function givesSecretPassword({ connectString, port }: ServerProcess): Promise<boolean> {
+  await using zk = await connect(connectString);
+  const { id } = zk.session ?? assert.fail('the client has no session');
+  return !(await takesSession(port, id));
+}
 
 /** Asks Linux for the script that a member runs. */
 function scriptOf({ pid }: ServerProcess): string | undefined {

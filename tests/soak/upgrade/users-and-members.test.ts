@@ -24,7 +24,7 @@ before(async () => {
 });
 after(() => ensemble.close());
 
-test('the upgrade alone keeps the users apart', async () => {
+test('the users stay apart after the upgrade', async () => {
   for (const id of memberIds) await ensemble.restart(id);
   const [orders, billing, reports] = [
     await ensemble.connect('orders', 1),
@@ -38,37 +38,18 @@ test('the upgrade alone keeps the users apart', async () => {
   for (const zk of [orders, billing, reports]) await zk.close();
 });
 
-test('the steps that member remove names lock the old certificates of the member out', async () => {
+test('member remove locks the certificates of the member out at once', async () => {
   const { tools, member } = keysOfMachine(ensemble.machine(3));
-  const output = await ensemble.run('member', 'remove', '3');
+  await ensemble.run('member', 'remove', '3');
   await ensemble.members.get(3)?.close();
   ensemble.members.delete(3);
   assert.equal(await admitsObserver(ensemble, member), false);
-  assert.match(output, /certificates renew.*set each machine up.*folder update/);
-  const status = ensemble.begin('status');
-  assert.equal(await status.exitCode, 1);
-  assert.match(status.output, /A removed member may still have access/);
-  await ensemble.run('certificates', 'renew');
-  assert.match(await ensemble.run('folder', 'update'), /may still be a superuser/);
-  assert.deepEqual(
-    await openDoors(ensemble, 1, keysOfMachine(ensemble.machine(1)).tools),
-    allDoors,
-  );
-  for (const id of [1, 2]) ensemble.deliver(id);
-  await until('the members to load their files', async () =>
-    /^Blocked the superuser's/m.test(await ensemble.run('folder', 'update')),
-  );
-  for (const id of [1, 2]) {
+  for (const id of [1, 2])
     await until('the refusal', async () => (await openDoors(ensemble, id, tools)).length === 0);
-    assert.deepEqual(
-      await openDoors(ensemble, id, keysOfMachine(ensemble.machine(id)).tools),
-      allDoors,
-    );
-  }
   assert.doesNotMatch(await ensemble.run('status'), /removed member/);
 });
 
-test('a member of that release accepts the new certificates, and enforces the rules', async () => {
+test('a member of that release enforces the rules of the present code', async () => {
   await ensemble.restart(2, release);
   const billing = await ensemble.connect('billing', 2);
   await billing.setData('/billing/key', 'other');

@@ -35,6 +35,24 @@ export class InitEnsemble {
     }
     const members = this.ports.map((ports) => ['127.0.0.1', ...ports].join(':'));
     await this.runWith(release, 'init', '--members', members.join(), '--user', 'orders');
+    await this.#startMembers(settings, release);
+  }
+
+  /** Starts the members of a copy of an existing folder, which has never run. */
+  async startFrom(folder: string): Promise<void> {
+    cpSync(folder, this.folder, { recursive: true });
+    for (const id of memberIds) {
+      const config = readFileSync(join(this.folder, `zk${id}/zoo.cfg`), 'utf8');
+      const line = `server\\.${id}=[^:]*`;
+      const keys = ['secureClientPort=', `${line}:`, `${line}:\\d+:`, 'admin.serverPort='];
+      this.ports.push(
+        keys.map((key) => Number(new RegExp(`^${key}(\\d+)`, 'm').exec(config)?.[1])),
+      );
+    }
+    await this.#startMembers('');
+  }
+
+  async #startMembers(settings: string, release?: Command): Promise<void> {
     for (const id of memberIds) {
       cpSync(join(this.folder, `zk${id}`), this.machine(id), { recursive: true });
       appendFileSync(join(this.machine(id), 'zoo.cfg'), settings);
