@@ -1,4 +1,4 @@
-/** Members of a release before 0.7.0, which lack fields in their claims. */
+/** Members of a release before 0.8.0, which lack fields in their claims. */
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { ScriptedCluster } from '../ensemble/scripted-cluster.ts';
@@ -39,6 +39,24 @@ for (const [release, missing] of [
     assert.deepEqual(served(cluster, '/before'), [1, 2, 3]);
   });
 }
+
+test('a learner refuses a leader of 0.7.0, and joins after its upgrade', () => {
+  const skipped = { service: 'A quorum waits until its outdated member is upgraded.' };
+  const cluster = new ScriptedCluster({ skipped });
+  cluster.expectRefusal(/Meerkat before 0\.8\.0/);
+  const hidden = new Set<string>();
+  hideFields(cluster, 3, hidden);
+  write(cluster.start(), '/before');
+  cluster.crash([cluster.member(1)]);
+  write(cluster, '/missed');
+  hidden.add('passwords').add('confirmsSyncs');
+  start(cluster, 1);
+  assert.ok(!served(cluster, '/before').includes(1));
+  assert.match(cluster.notices.join('\n'), /runs Meerkat before 0\.8\.0, upgrade it/);
+  hidden.clear();
+  write(cluster, '/after');
+  assert.deepEqual(served(cluster, '/missed'), [1, 2, 3]);
+});
 
 test('a write that only a member of 0.3.0 still has waits for its upgrade', () => {
   const skipped = { service: 'A quorum waits until its outdated member is upgraded.' };

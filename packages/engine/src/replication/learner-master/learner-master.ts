@@ -242,7 +242,6 @@ export class LearnerMaster implements PeerStreamEvents {
     const capabilities = {
       keeperMembers: keeperMembers.announced,
       logsMoves: hold.areMovesLogged,
-      confirmsSyncs: true,
       leaseKey: this.leases.offer(learner),
       passwords: state.passwords.state,
       passwordChangeMs: leftMs === null ? undefined : Math.ceil(leftMs),

@@ -328,19 +328,18 @@ export class Learner
     const addition = readLeaderAddition(data);
     if (addition === null) {
       throw new JuteError(
-        'its history cannot be identified. If it runs Meerkat before 0.7.0, upgrade it',
+        'its history cannot be identified. If it runs Meerkat before 0.8.0, upgrade it',
       );
     }
     const { claim, capabilities } = addition;
     this.#takeover.identity = claim;
     this.#context.keeperMembers.hearLeader(capabilities.keeperMembers);
-    this.#context.state.passwords.adopt(capabilities.passwords ?? onlyPublic);
+    this.#context.state.passwords.adopt(capabilities.passwords);
     this.#context.state.passwords.leftMs = capabilities.passwordChangeMs ?? null;
     this.#context.passwordMembers.expectedMs = capabilities.publicLearnerMs ?? 0;
-    this.#forwardedWrites.leaderChoosesPasswords = capabilities.passwords !== undefined;
+    this.#forwardedWrites.leaderChoosesPasswords = true;
     this.#context.hold.areMovesLogged = capabilities.logsMoves;
-    // An observer master of 0.7.0 may follow ZooKeeper, and passes syncs on as they are.
-    this.#forwardedWrites.doesMasterConfirmSyncs = !this.#isObserver || capabilities.confirmsSyncs;
+    this.#forwardedWrites.doesMasterConfirmSyncs = true;
     this.#reports.isAllowed = true;
     this.#broadcast.needsEachAck = false;
     this.#takeover.configText = readConfigAfterClaim(data) ?? this.#takeover.configText;

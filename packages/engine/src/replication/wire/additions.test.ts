@@ -1,6 +1,7 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { JuteReader, JuteWriter } from '@meerkat/protocol';
+import { onlyPublic } from '../../sessions/session-passwords.ts';
 import { noIdentity } from '../../storage/index.ts';
 import { writeLeaderAddition, writeLearnerAddition } from './additions.ts';
 import { readClaimFields } from './history-claim.ts';
@@ -15,7 +16,7 @@ function flagsOf(write: (writer: JuteWriter) => void): string[] {
   return Object.keys(fields).filter((name) => fields[name] === true);
 }
 
-test('a member announces the extensions that 0.7.0 asks for', () => {
+test('a member announces the extensions that 0.8.0 asks for', () => {
   const learner = {
     claim,
     capabilities: { takesKeeperWrites: false, commitsEarly: false, takesSecretPasswords: false },
@@ -24,19 +25,18 @@ test('a member announces the extensions that 0.7.0 asks for', () => {
   };
   assert.deepEqual(
     flagsOf((writer) => writeLearnerAddition(writer, learner, false)),
-    ['takesHandover', 'confirmsEpoch', 'renewsLease', 'leavesEarly', 'answersEarly'],
+    ['answersEarly'],
   );
   const capabilities = {
     keeperMembers: undefined,
     logsMoves: false,
-    confirmsSyncs: false,
     leaseKey: undefined,
-    passwords: undefined,
+    passwords: onlyPublic,
     passwordChangeMs: undefined,
     publicLearnerMs: undefined,
   };
   assert.deepEqual(
     flagsOf((writer) => writeLeaderAddition(writer, { claim, capabilities }, false)),
-    ['takesProgress'],
+    ['confirmsSyncs'],
   );
 });

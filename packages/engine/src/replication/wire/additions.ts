@@ -28,12 +28,10 @@ export interface LeaderCapabilities {
   readonly keeperMembers: readonly number[] | undefined;
   /** It logs the moves of sessions (`ElectionHold`). */
   readonly logsMoves: boolean;
-  /** It answers a sync only after a quorum has confirmed the leader, whichever program leads. */
-  readonly confirmsSyncs: boolean;
   /** The key with which this learner opens its second stream; absent if it gets no lease. */
   readonly leaseKey: number | undefined;
-  /** The session passwords of the ensemble; absent if the leader knows only public ones. */
-  readonly passwords: PasswordState | undefined;
+  /** The session passwords of the ensemble. */
+  readonly passwords: PasswordState;
   /** The time that is left of a change of the passwords, ms; absent if none has been counted. */
   readonly passwordChangeMs: number | undefined;
   /** `PasswordMembers.expectedMs`; absent for 0. */
@@ -56,17 +54,14 @@ export interface LeaderAddition {
   readonly capabilities: LeaderCapabilities;
 }
 
-/** The extensions that every learner with a claim has. A leader of 0.7.0 asks for each of them. */
-const learnerExtensions = {
-  takesHandover: true,
-  confirmsEpoch: true,
-  renewsLease: true,
-  leavesEarly: true,
-  answersEarly: true,
-} as const;
+/** Every learner announces this, because a leader refuses it otherwise (`isOutdatedLearner`). */
+const learnerExtensions = { answersEarly: true } as const;
 
-/** The extensions that every leader with a claim has. A learner of 0.7.0 asks for it. */
-const leaderExtensions = { takesProgress: true } as const;
+/**
+ * Every leader and observer master answers a sync only after a quorum has confirmed the leader. An
+ * observer of 0.8.0 relies on that only if it is announced, and else adds a write to each sync.
+ */
+const leaderExtensions = { confirmsSyncs: true } as const;
 
 /** Leaves out the fields that are empty, false or 0. */
 export function writeLearnerAddition(
@@ -117,22 +112,26 @@ export function writeLeaderAddition(
   writeClaimFields(writer, { ...claim, ...leaderExtensions, ...capabilities }, isPadded);
 }
 
-/** Returns null unless the packet starts with a valid claim. */
+/**
+ * Returns null unless the packet starts with a valid claim that has `passwords`. Only a leader
+ * before 0.8.0 lacks that field. Such a leader must not be followed: it waits for capabilities that
+ * learners no longer announce, and so would grant no lease, and ask for no confirmed epoch.
+ */
 export function readLeaderAddition(reader: JuteReader): LeaderAddition | null {
   const fields = readClaimFields(reader);
   const claim = claimIn(fields);
+  const passwords = passwordStateIn(fields.passwords);
+  if (claim === null || passwords === null) return null;
   const { keeperMembers: ids, logsMoves } = fields;
   const capabilities = {
     keeperMembers: Array.isArray(ids) ? ids.filter(Number.isInteger) : undefined,
     logsMoves: logsMoves === true,
-    // In 0.7.0, moves are logged only under a leader that runs Meerkat.
-    confirmsSyncs: fields.confirmsSyncs === true || logsMoves === true,
     leaseKey: integerIn(fields.leaseKey),
-    passwords: passwordStateIn(fields.passwords) ?? undefined,
+    passwords,
     passwordChangeMs: integerIn(fields.passwordChangeMs),
     publicLearnerMs: integerIn(fields.publicLearnerMs),
   };
-  return claim && { claim, capabilities };
+  return { claim, capabilities };
 }
 
 function integerIn(field: unknown): number | undefined {

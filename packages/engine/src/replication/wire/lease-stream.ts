@@ -71,7 +71,7 @@ export class LeaseStream implements PacketReceiver {
   sendRound({ roundMs, shortestTimeoutMs, leaderTimeoutMs }: LeaseRound): void {
     this.#send(PacketType.leaseRound, roundMs, (writer) => {
       writer.writeInt(shortestTimeoutMs);
-      // An unused field, which 0.7.0 expects.
+      // An unused field. Learners of 0.8.0 skip one byte here, so it has to stay.
       writer.writeBoolean(false);
       writer.writeInt(leaderTimeoutMs);
     });
