@@ -49,18 +49,16 @@ export const UndoReport = Type.Object({
     edits: Type.Array(Type.Pick(ZnodeChange, ['type', 'path']), {
       description: 'Of a huge plan, the first ones',
     }),
-    counts: Type.Optional(
-      Type.Object(
-        {
-          create: Type.Integer(),
-          set: Type.Integer(),
-          delete: Type.Integer(),
-          setAcl: Type.Integer(),
-        },
-        { description: 'The numbers of all edits' },
-      ),
+    counts: Type.Object(
+      {
+        create: Type.Integer(),
+        set: Type.Integer(),
+        delete: Type.Integer(),
+        setAcl: Type.Integer(),
+      },
+      { description: 'The numbers of all edits' },
     ),
-    isExact: Type.Optional(IsExact),
+    isExact: IsExact,
     notes: Type.Array(Note),
     raisedCounters: Type.Array(Path, { description: 'Their sequence counters are raised' }),
     lowVersions: Type.Array(Path, { description: 'Without raise, their versions go back' }),

@@ -23,7 +23,7 @@ export async function postJob<Schema extends TSchema>(
   const show = terminalProgress();
   let phase: Phase = { name: 'Waiting for the member' };
   let [isRunning, isCancelled] = [true, false];
-  // The job may not have begun, or have ended, and the last release has none.
+  // The job may not have begun, or may have ended.
   const poll = async (): Promise<void> => {
     if (isCancelled) await client.delete(`/jobs/${id}`).catch(() => {});
     if (!hasStatusLine()) return;

@@ -44,7 +44,7 @@ export function statusLines(cluster: Cluster, display: Display): string[] {
 
 /**
  * Adds the wait of one member to the view of another, which lacks it if the two are cut off from
- * each other, or if one runs an earlier release.
+ * each other.
  */
 export function withWaitOf({ selfId, health }: Cluster, cluster: Cluster): Cluster {
   const wait = health.wait?.text;

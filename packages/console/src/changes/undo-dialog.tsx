@@ -62,7 +62,7 @@ export function UndoDialog({ change, onClose }: { change: Change; onClose: () =>
     <WriteDialog
       title={t('Undo the change of {path}', { path })}
       submitText={t('Undo')}
-      isDangerous={Boolean(report?.plan.counts?.delete) || report?.repeats !== undefined}
+      isDangerous={Boolean(report?.plan.counts.delete) || report?.repeats !== undefined}
       canSubmit={report !== undefined && report.conflicts.length === 0 && report.plan.parts > 0}
       onSubmit={async (job) => report && undo(report, job)}
       onClose={onClose}
@@ -159,7 +159,7 @@ const verbs = { create: 'create', set: 'set', delete: 'delete', setAcl: 'set ACL
 function Plan({ plan, splitDeletion, repeats }: UndoReport) {
   const { edits, notes, lowVersions, parts } = plan;
   if (parts === 0) return <Notice tone="ok">{t('This change is already undone.')}</Notice>;
-  const { create: created = 0, set = 0, setAcl = 0, delete: deleted = 0 } = plan.counts ?? {};
+  const { create: created, set, setAcl, delete: deleted } = plan.counts;
   const changed = set + setAcl;
   const ephemerals = notes.filter(({ type }) => type === 'ephemeral').length;
   const sentences = [
@@ -185,7 +185,7 @@ function Plan({ plan, splitDeletion, repeats }: UndoReport) {
           language.value,
         )}
       </Notice>
-      {plan.isExact === false && <InexactNotice />}
+      {!plan.isExact && <InexactNotice />}
       {repeats && (
         <Notice tone="warning">
           {t('This change has already taken back {zxid}. Undoing it writes that value again.', {

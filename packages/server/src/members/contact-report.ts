@@ -21,7 +21,7 @@ export function contactNotes(events: readonly ClusterEvent[]): [string, string][
   return contacts.length === 0 ? [] : [[noteName, JSON.stringify(contacts)]];
 }
 
-/** Returns the events newest first; none if the leader runs ZooKeeper or an earlier release. */
+/** Returns the events newest first; none if the leader runs ZooKeeper. */
 export function contactsOf(leader: MemberReport | null): ClusterEvent[] {
   return JSON.parse(leader?.texts?.get(noteName) ?? '[]') as ClusterEvent[];
 }

@@ -106,7 +106,7 @@ export class RecentRefusals {
   }
 }
 
-/** Returns none for a member that runs ZooKeeper or an earlier release. */
+/** Returns none for a member that runs ZooKeeper. */
 export function refusalsOf({ texts }: Pick<MemberReport, 'texts'>): RefusalSeries[] {
   return JSON.parse(texts?.get(noteName) ?? '[]') as RefusalSeries[];
 }

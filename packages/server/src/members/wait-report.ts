@@ -17,7 +17,7 @@ export function waitNotes(
   ];
 }
 
-/** Returns null if the member does not wait, or runs ZooKeeper or an earlier release. */
+/** Returns null if the member does not wait, or runs ZooKeeper. */
 export function reportedWait({ texts }: MemberReport): string | null {
   return texts?.get(noteName) ?? null;
 }

@@ -57,7 +57,7 @@ export class DrillSchedule {
     const repository = await this.#ports.openRepository();
     const line = (await repository.currentLine())?.number;
     if (line === undefined || (repository.settings.onlyFrom ?? member.id) !== member.id) return;
-    const { keepMs, isKeepSet = false } = this.#job;
+    const { keepMs, isKeepSet } = this.#job;
     const byDefault = await allowsDefaultPrune(repository, isKeepSet ? null : keepMs, Date.now());
     const journal = new DrillJournal(repository.objects);
     const isDue = (last: DrillResult | null) => this.#isDue(last?.line === line ? last : null);

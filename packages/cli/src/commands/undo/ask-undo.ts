@@ -53,9 +53,7 @@ export async function askUndo(
     refuse([`The plan differs from that of ${timeText(shown.timeMs)}.`], planAgainAdvice);
   }
   const output = { ...options, server: client.url };
-  // The last release has no counts, and lists all edits.
-  const { edits, counts = countsOf(edits), isExact = true } = preview.plan;
-  const plan = { ...preview.plan, counts, isExact, skipped: [] };
+  const plan = { ...preview.plan, skipped: [] };
   const [firstZxid, lastZxid] = [zxidOf(selection.from), zxidOf(selection.to)];
   // Without an address, `history` would read the store of the variable, which lags behind.
   const needsUrl =
@@ -167,12 +165,6 @@ function undoCommandLine(selection: UndoReport['selection']): string {
   const { from, to, path, session } = selection;
   const words = ['undo', zxidRangeText(zxidOf(from), zxidOf(to))];
   return commandLine(words, { path, session });
-}
-
-function countsOf(edits: UndoReport['plan']['edits']): NonNullable<UndoReport['plan']['counts']> {
-  const counts = { create: 0, set: 0, delete: 0, setAcl: 0 };
-  for (const { type } of edits) counts[type]++;
-  return counts;
 }
 
 function splitOf({ splitDeletion: split }: UndoReport) {

@@ -17,7 +17,7 @@ import { dataDiff } from './data-diff.ts';
 export interface AskedFilter extends ChangeFilter {
   readonly fold?: boolean;
   readonly limit?: number | undefined;
-  /** Later changes than this many are not needed. A member of 0.7.0 lists them all the same. */
+  /** Later changes than this many are not needed. */
   readonly oldest?: number | undefined;
   readonly full?: boolean;
 }

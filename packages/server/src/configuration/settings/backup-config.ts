@@ -11,7 +11,7 @@ export interface BackupConfig {
   /** The period that a prune keeps restorable, ms; null for no pruning. `backup.keep`. */
   readonly keepMs: number | null;
   /** Whether `backup.keep` is set. Its default does not apply to every store. */
-  readonly isKeepSet?: boolean;
+  readonly isKeepSet: boolean;
 }
 
 /** There is no backup by default. */
@@ -21,4 +21,5 @@ export const defaultBackupConfig: BackupConfig = {
   intervalMs: 10_000,
   drillIntervalMs: 86_400_000,
   keepMs: 35 * 86_400_000,
+  isKeepSet: false,
 };
