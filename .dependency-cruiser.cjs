@@ -1,5 +1,5 @@
 // The imports that are allowed (docs: ARCHITECTURE.md). A package is imported by its name, which
-// resolves to packages/<name>/dist/index.js; the sources of one package never name a file of
+// resolves to packages/<name>/src/index.ts; the sources of one package never name a file of
 // another.
 const { folders } = require('./tools/checks/folder-imports.cjs');
 
@@ -166,12 +166,14 @@ module.exports = {
     ...cliRules,
     {
       name: 'packages-by-name',
-      comment: 'Another package is imported by its name, through an index.ts that it exports',
+      comment: 'Another package is imported by its name, through a file that it exports',
       severity: 'error',
       from: { path: '^packages/([^/]+)/src/' },
       to: {
         path: '^packages/[^/]+/',
-        pathNot: '^packages/$1/src/|^packages/[^/]+/dist/[a-z/]*(index|node)[.](js|d[.]ts)$',
+        // The tests of one package may use the helpers of another.
+        pathNot: '^packages/$1/|/src/testing/',
+        dependencyTypes: ['local', 'aliased-subpath-import'],
       },
     },
     {
@@ -199,7 +201,7 @@ module.exports = {
         path: '^packages/(client/src/(browser|core|recipes/index)|shell/src/index|world/src/index|simulator/src/browser)[.]ts$',
       },
       to: {
-        path: '^[a-z_:/]+$|^packages/((client/dist/index|world/dist/node|protocol/dist/node/index)[.]js$|security/)',
+        path: '^[a-z_:/]+$|^packages/security/',
         reachable: true,
       },
     },
@@ -247,14 +249,12 @@ module.exports = {
     // TypeScript 7 offers no parser to JavaScript programs.
     parser: 'swc',
     includeOnly: {
-      path: '^(packages/[^/]+/(src|dist|bin)|tests|bench|node_modules|@meerkat)/|^[a-z_:/]+$',
+      path: '^(packages/[^/]+/(src|bin)|tests|bench|node_modules|@meerkat)/|^[a-z_:/]+$',
     },
     // The dependencies of tests/runners are installed in that folder, those of the programs in
     // tests/release/npm/testdata in a temporary project.
-    exclude: {
-      path: '^tests/(runners|release/npm/testdata)/|^(packages/[^/]+|tests)/dist/.*(?<!(index|/node)[.]js)$',
-    },
-    doNotFollow: { path: 'node_modules|/dist/' },
+    exclude: { path: '^tests/(runners|release/npm/testdata)/' },
+    doNotFollow: { path: 'node_modules' },
     enhancedResolveOptions: { exportsFields: ['exports'], conditionNames: ['import', 'default'] },
   },
 };

@@ -3,7 +3,8 @@
 import { tmpdir } from 'node:os';
 import { resolve } from 'node:path';
 import { parseArgs } from 'node:util';
-import { buildAll, installWhenNeeded, root } from '../tools/shared/set-up.mjs';
+import { buildWhenNeeded } from '../tools/build/parts.ts';
+import { installWhenNeeded, root } from '../tools/shared/set-up.mjs';
 
 /**
  * @typedef {object} BenchSettings
@@ -151,7 +152,7 @@ if (values.help) {
   console.log(usage);
 } else {
   installWhenNeeded();
-  buildAll();
+  buildWhenNeeded('command');
   await runScenarios(positionals.length === 0 ? ['throughput'] : positionals);
 }
 

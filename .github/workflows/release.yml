@@ -21,6 +21,8 @@ jobs:
     steps:
       - uses: actions/checkout@9c091bb21b7c1c1d1991bb908d89e4e9dddfe3e0 # v7.0.0
         with: { persist-credentials: false }
+      - uses: actions/setup-node@820762786026740c76f36085b0efc47a31fe5020 # v7.0.0
+        with: { node-version: 26, package-manager-cache: false }
       - run: node tools/release/release.mjs --check "$GITHUB_REF_NAME"
 
   build:
@@ -104,6 +106,8 @@ jobs:
         with: { persist-credentials: false }
       - uses: actions/download-artifact@37930b1c2abaa49bbe596cd826c3c89aef350131 # v7.0.0
         with: { name: packages, path: .build/release }
+      - uses: actions/setup-node@820762786026740c76f36085b0efc47a31fe5020 # v7.0.0
+        with: { node-version: 26, package-manager-cache: false }
       - name: Collect the files
         run: |
           mkdir downloads

@@ -6,7 +6,7 @@ import { measure } from '../shared/load.mjs';
 import { cpuMs, startServer, withDirectory } from '../shared/servers.mjs';
 import { fixed, printTable, targetResult, whole } from '../shared/table.mjs';
 
-/** @import { ServerProcess } from '../../tests/dist/harness/server-process.js' */
+/** @import { ServerProcess } from '../../tests/support/server-process.ts' */
 
 /**
  * The speed of a shared machine changes within seconds. The servers therefore run in turn for this

@@ -2,8 +2,8 @@
 // connections that clients with the shortest session timeout lose meanwhile.
 import { mkdirSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
-import { meerkatPath } from '../../tests/dist/harness/paths.js';
-import { buildRelease, newestRelease } from '../../tests/dist/support/releases.js';
+import { buildRelease, newestRelease } from '../../tests/support/releases.ts';
+import { meerkatPath } from '../../tests/support/shipped-command.ts';
 import { openHolders, takeLocks } from '../shared/holders.mjs';
 import { meerkatLibrary } from '../shared/libraries.mjs';
 import { measure } from '../shared/load.mjs';

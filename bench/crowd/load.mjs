@@ -2,7 +2,7 @@
 import { spawn } from 'node:child_process';
 import { createInterface } from 'node:readline';
 import { setTimeout as delay } from 'node:timers/promises';
-import { track } from '../../tests/dist/harness/child-processes.js';
+import { track } from '../../tests/support/child-processes.ts';
 
 /**
  * Counts of sessions, and figures since the command `begin`.

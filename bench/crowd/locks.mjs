@@ -1,10 +1,10 @@
 // Idle lock holders with ZooKeeper's Java client, and a contender at each member.
-import { until } from '../../tests/dist/harness/until.js';
+import { until } from '../../tests/support/until.ts';
 import { isConnected, isLost, lossOf, twoHoldersMs } from '../failures/figures.mjs';
 import { contend, openHolders } from '../shared/holders.mjs';
 import { externalLibrary } from '../shared/libraries.mjs';
 
-/** @import { Command } from '../../tests/dist/harness/running-program.js' */
+/** @import { Command } from '../../tests/support/running-program.ts' */
 
 const timeoutsMs = [4000, 10_000];
 /** The longest that a member grants, so that a contender stays with a slow member. */

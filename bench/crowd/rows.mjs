@@ -3,7 +3,7 @@ import { setTimeout as delay } from 'node:timers/promises';
 import { timesOf } from '../shared/process-times.mjs';
 import { cpuMs, residentBytes } from '../shared/servers.mjs';
 
-/** @import { ServerProcess } from '../../tests/dist/harness/server-process.js' */
+/** @import { ServerProcess } from '../../tests/support/server-process.ts' */
 /** @import { Stage } from './stage.mjs' */
 
 /**

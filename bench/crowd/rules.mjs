@@ -3,8 +3,8 @@
 import { once } from 'node:events';
 import { connect, createServer } from 'node:net';
 import { setTimeout as delay } from 'node:timers/promises';
-import { javaArguments } from '../../tests/dist/harness/java-programs.js';
-import { until } from '../../tests/dist/harness/until.js';
+import { javaArguments } from '../../tests/support/java-programs.ts';
+import { until } from '../../tests/support/until.ts';
 import { buildLibraries } from '../failures/runner.mjs';
 import { externalLibrary } from '../shared/libraries.mjs';
 import { compile } from '../shared/programs.mjs';
@@ -14,7 +14,7 @@ import { Load } from './load.mjs';
 import { quietClient } from './stage.mjs';
 
 /** @import { AddressInfo, Socket } from 'node:net' */
-/** @import { Command } from '../../tests/dist/harness/running-program.js' */
+/** @import { Command } from '../../tests/support/running-program.ts' */
 /** @import { BenchSettings } from '../run.mjs' */
 
 /** @typedef {'refuse' | 'silent'} Fault */

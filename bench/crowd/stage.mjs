@@ -3,18 +3,18 @@ import { spawn } from 'node:child_process';
 import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { open } from '@meerkat/client';
-import { javaArguments } from '../../tests/dist/harness/java-programs.js';
-import { freePort } from '../../tests/dist/harness/ports.js';
-import { inTime } from '../../tests/dist/harness/until.js';
-import { buildRelease } from '../../tests/dist/support/releases.js';
+import { javaArguments } from '../../tests/support/java-programs.ts';
+import { freePort } from '../../tests/support/ports.ts';
+import { buildRelease } from '../../tests/support/releases.ts';
+import { inTime } from '../../tests/support/until.ts';
 import { compile } from '../shared/programs.mjs';
 import { startEnsemble } from '../shared/servers.mjs';
 import { createTlsFiles } from '../shared/tls-files.mjs';
 import { Load } from './load.mjs';
 import { Locks } from './locks.mjs';
 
-/** @import { Ensemble } from '../../tests/dist/harness/ensemble.js' */
-/** @import { ServerProcess } from '../../tests/dist/harness/server-process.js' */
+/** @import { Ensemble } from '../../tests/support/ensemble.ts' */
+/** @import { ServerProcess } from '../../tests/support/server-process.ts' */
 /** @import { LoadState } from './load.mjs' */
 
 /**

@@ -1,15 +1,16 @@
 // Measures what the clients of the other members notice when a leader steps down, stops or dies.
-import { freePort } from '../../tests/dist/harness/ports.js';
-import { adminKeys } from '../../tests/dist/support/admin/admin-servers.js';
-import { request } from '../../tests/dist/support/admin/http.js';
-import { asSuperuser, superuserKey } from '../../tests/dist/support/admin/superuser.js';
+
+import { adminKeys } from '../../tests/support/admin/admin-servers.ts';
+import { request } from '../../tests/support/admin/http.ts';
+import { asSuperuser, superuserKey } from '../../tests/support/admin/superuser.ts';
+import { freePort } from '../../tests/support/ports.ts';
 import { writeIntervalMs, writerCount, writeThrough } from '../shared/election-writers.mjs';
 import { withEnsembles } from '../shared/servers.mjs';
 import { median, printTable, targetResult, whole } from '../shared/table.mjs';
 import { alternate, targetsOf } from '../shared/targets.mjs';
 
-/** @import { Ensemble } from '../../tests/dist/harness/ensemble.js' */
-/** @import { ServerProcess, Target } from '../../tests/dist/harness/server-process.js' */
+/** @import { Ensemble } from '../../tests/support/ensemble.ts' */
+/** @import { ServerProcess, Target } from '../../tests/support/server-process.ts' */
 
 /** @typedef {{ target: Target, cause: Cause, disconnected: number, longestMs: number }} Trial */
 

@@ -6,7 +6,7 @@ import { existsSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { promisify } from 'node:util';
 
-/** @import { Command } from '../../tests/dist/harness/running-program.js' */
+/** @import { Command } from '../../tests/support/running-program.ts' */
 
 const subnet = '10.77.0';
 /** The address of the clients and the name server. */

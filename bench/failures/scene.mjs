@@ -1,6 +1,6 @@
 // The description of a fault, and the ensemble on which it acts.
 
-/** @import { Command } from '../../tests/dist/harness/running-program.js' */
+/** @import { Command } from '../../tests/support/running-program.ts' */
 /** @import { Machine, NameServer, Network } from './network.mjs' */
 /** @import { Server, System } from './systems.mjs' */
 

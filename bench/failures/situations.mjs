@@ -5,15 +5,15 @@ import { existsSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { setTimeout as delay } from 'node:timers/promises';
 import { fileURLToPath } from 'node:url';
-import { RunningProgram } from '../../tests/dist/harness/running-program.js';
-import { until } from '../../tests/dist/harness/until.js';
+import { RunningProgram } from '../../tests/support/running-program.ts';
+import { until } from '../../tests/support/until.ts';
 import { processorMs } from '../shared/servers.mjs';
 import { nameLifeSeconds } from './network.mjs';
 import { operations } from './operations.mjs';
 import { outages } from './outages.mjs';
 import { faultyFollower, faultyOf } from './scene.mjs';
 
-/** @import { Command } from '../../tests/dist/harness/running-program.js' */
+/** @import { Command } from '../../tests/support/running-program.ts' */
 /** @import { Member, Place, Scene, Situation } from './scene.mjs' */
 /** @import { System } from './systems.mjs' */
 

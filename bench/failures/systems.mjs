@@ -2,16 +2,17 @@
 import { execFileSync, spawnSync } from 'node:child_process';
 import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
-import { meerkatPath, repositoryRoot } from '../../tests/dist/harness/paths.js';
-import { hasPeer, javaZooKeeperVersion } from '../../tests/dist/harness/peers.js';
-import { RunningProgram } from '../../tests/dist/harness/running-program.js';
-import { ServerProcess } from '../../tests/dist/harness/server-process.js';
-import { buildRelease, newestRelease } from '../../tests/dist/support/releases.js';
+import { repositoryRoot } from '../../tests/support/paths.ts';
+import { hasPeer, javaZooKeeperVersion } from '../../tests/support/peers.ts';
+import { buildRelease, newestRelease } from '../../tests/support/releases.ts';
+import { RunningProgram } from '../../tests/support/running-program.ts';
+import { ServerProcess } from '../../tests/support/server-process.ts';
+import { meerkatPath } from '../../tests/support/shipped-command.ts';
 import { asInProduction } from '../shared/servers.mjs';
 import { addressOf, hostNameOf, nameLifeSeconds } from './network.mjs';
 import { askEtcd, etcdWrite, zooKeeperWrite } from './writers.mjs';
 
-/** @import { Command } from '../../tests/dist/harness/running-program.js' */
+/** @import { Command } from '../../tests/support/running-program.ts' */
 
 /**
  * @typedef {object} MemberOptions

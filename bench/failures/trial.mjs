@@ -5,7 +5,7 @@ import { mkdirSync, writeFileSync } from 'node:fs';
 import { networkInterfaces } from 'node:os';
 import { join } from 'node:path';
 import { setTimeout as delay } from 'node:timers/promises';
-import { until } from '../../tests/dist/harness/until.js';
+import { until } from '../../tests/support/until.ts';
 import { contend, openHolders, takeLocks } from '../shared/holders.mjs';
 import { externalLibrary, meerkatLibrary } from '../shared/libraries.mjs';
 import { isConnected, lossOf } from './figures.mjs';
@@ -15,7 +15,7 @@ import { raisePriority, watchStalls } from './stalls.mjs';
 import { connectStringOf, memberIds, systems, tickTimeMs } from './systems.mjs';
 import { Writer } from './writers.mjs';
 
-/** @import { Command } from '../../tests/dist/harness/running-program.js' */
+/** @import { Command } from '../../tests/support/running-program.ts' */
 /** @import { HolderRecord, Trial } from './figures.mjs' */
 /** @import { Holder } from '../shared/holders.mjs' */
 /** @import { Member, Scene, Situation } from './scene.mjs' */

@@ -16,8 +16,8 @@ import {
 } from '../shared/table.mjs';
 import { floods } from './floods.mjs';
 
-/** @import { Ensemble } from '../../tests/dist/harness/ensemble.js' */
-/** @import { ServerProcess } from '../../tests/dist/harness/server-process.js' */
+/** @import { Ensemble } from '../../tests/support/ensemble.ts' */
+/** @import { ServerProcess } from '../../tests/support/server-process.ts' */
 
 /** @typedef {import('@meerkat/client').ZooKeeper} ZooKeeper */
 

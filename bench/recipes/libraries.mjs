@@ -3,7 +3,7 @@ import { spawn } from 'node:child_process';
 import { EventEmitter, once } from 'node:events';
 import { createInterface } from 'node:readline';
 import { connect } from '@meerkat/client';
-import { javaArguments } from '../../tests/dist/harness/java-programs.js';
+import { javaArguments } from '../../tests/support/java-programs.ts';
 import { participants } from './participants.mjs';
 
 /** @typedef {'connect' | 'enter' | 'write' | 'leave'} Step */

@@ -1,13 +1,13 @@
 // Counts the requests of each recipe at the server, beside those of Curator.
 import { setTimeout as sleep } from 'node:timers/promises';
 import { connect } from '@meerkat/client';
-import { hasPeer } from '../../tests/dist/harness/peers.js';
+import { hasPeer } from '../../tests/support/peers.ts';
 import { withEmptyServer } from '../shared/servers.mjs';
 import { printTable, whole } from '../shared/table.mjs';
 import { sessionTimeoutMs, startCurator, startMeerkat } from './libraries.mjs';
 import { loads } from './loads.mjs';
 
-/** @import { ServerProcess } from '../../tests/dist/harness/server-process.js' */
+/** @import { ServerProcess } from '../../tests/support/server-process.ts' */
 /** @import { Library, Trial } from './libraries.mjs' */
 /** @typedef {{ load: keyof typeof loads, recipe: string }} Row */
 

@@ -6,7 +6,7 @@ import { setTimeout as sleep } from 'node:timers/promises';
 import { fileURLToPath } from 'node:url';
 import { connect } from '@meerkat/client';
 import { Mutex, PriorityQueue } from '@meerkat/client/recipes';
-import { javaArguments } from '../../tests/dist/harness/java-programs.js';
+import { javaArguments } from '../../tests/support/java-programs.ts';
 import { withEmptyServer } from '../shared/servers.mjs';
 import { fixed, median, printTable, whole } from '../shared/table.mjs';
 import { sessionTimeoutMs } from './libraries.mjs';

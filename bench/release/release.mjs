@@ -11,8 +11,8 @@ import { tmpdir } from 'node:os';
 import { join, resolve } from 'node:path';
 import { parseArgs } from 'node:util';
 import { parseMix, runLoad } from '@meerkat/cli';
-import { meerkatPath } from '../../tests/dist/harness/paths.js';
-import { buildRelease, newestRelease } from '../../tests/dist/support/releases.js';
+import { buildRelease, newestRelease, shippedCommandIn } from '../../tests/support/releases.ts';
+import { meerkatPath } from '../../tests/support/shipped-command.ts';
 import { createFolder, startMembers, untilServing } from '../secure/systems.mjs';
 import { createZnodes } from '../shared/large-tree.mjs';
 import { startEnsemble, startServer, withDirectory } from '../shared/servers.mjs';
@@ -36,7 +36,7 @@ const names = checkouts.length > 0 ? checkouts : [newestRelease];
 /** The command of this build, and then those of `names`. */
 const builds = [meerkatPath];
 for (const name of names) {
-  const path = checkouts.length > 0 ? resolve(name, 'packages/cli/bin/meerkat.js') : null;
+  const path = checkouts.length > 0 ? shippedCommandIn(resolve(name)) : null;
   builds.push(path ?? (await buildRelease()).at(-1) ?? '');
 }
 const indexes = [...builds.keys()];

@@ -1,6 +1,6 @@
 // Measures the processor time per request and thread.
 import { dialOf } from '@meerkat/cli';
-import { freePort } from '../../tests/dist/harness/ports.js';
+import { freePort } from '../../tests/support/ports.ts';
 import { withDirectory } from '../shared/servers.mjs';
 import { withSideBySide } from '../shared/side-by-side.mjs';
 import { median } from '../shared/table.mjs';

@@ -2,7 +2,7 @@
 // docs/internals/performance.md. Linux only.
 import { existsSync, mkdirSync, readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
-import { hasPeer } from '../../tests/dist/harness/peers.js';
+import { hasPeer } from '../../tests/support/peers.ts';
 import { root } from '../../tools/shared/set-up.mjs';
 import { describeMachine } from '../shared/pages.mjs';
 import { measureTail } from '../tail/tail.mjs';

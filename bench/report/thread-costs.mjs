@@ -3,7 +3,7 @@ import { readdirSync, readFileSync } from 'node:fs';
 import { setTimeout as delay } from 'node:timers/promises';
 import { dialPlain, parseMix, runLoad } from '@meerkat/cli';
 
-/** @import { ServerProcess } from '../../tests/dist/harness/server-process.js' */
+/** @import { ServerProcess } from '../../tests/support/server-process.ts' */
 
 /**
  * Times per request.

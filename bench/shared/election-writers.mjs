@@ -1,10 +1,10 @@
 // Many sessions that write at a steady rate, and record what they notice of an election.
 import { performance } from 'node:perf_hooks';
 import { setTimeout as delay } from 'node:timers/promises';
-import { until } from '../../tests/dist/harness/until.js';
+import { until } from '../../tests/support/until.ts';
 import { RawSession } from './raw-session.mjs';
 
-/** @import { ServerProcess } from '../../tests/dist/harness/server-process.js' */
+/** @import { ServerProcess } from '../../tests/support/server-process.ts' */
 
 export const writerCount = 1000;
 /** Time between two writes of a session, ms. The sessions take turns, so no pause is missed. */

@@ -2,9 +2,9 @@
 import { execFile } from 'node:child_process';
 import { join } from 'node:path';
 import { promisify } from 'node:util';
-import { repositoryRoot } from '../../tests/dist/harness/paths.js';
-import { freePort } from '../../tests/dist/harness/ports.js';
-import { RunningProgram } from '../../tests/dist/harness/running-program.js';
+import { repositoryRoot } from '../../tests/support/paths.ts';
+import { freePort } from '../../tests/support/ports.ts';
+import { RunningProgram } from '../../tests/support/running-program.ts';
 import { withDirectory } from './servers.mjs';
 
 const run = promisify(execFile);

@@ -1,7 +1,7 @@
 // Clients that each hold a lock and otherwise only ping, and the contenders for their locks.
 import { setTimeout as delay } from 'node:timers/promises';
 import { open } from '@meerkat/client';
-import { inTime, until } from '../../tests/dist/harness/until.js';
+import { inTime, until } from '../../tests/support/until.ts';
 
 /** @import { ClientEvent, Library } from './libraries.mjs' */
 

@@ -12,7 +12,7 @@ import {
   setTemplate,
 } from '@meerkat/cli';
 
-/** @import { ServerProcess } from '../../tests/dist/harness/server-process.js' */
+/** @import { ServerProcess } from '../../tests/support/server-process.ts' */
 
 /** @typedef {import('@meerkat/cli').RequestTemplate} RequestTemplate */
 /** @typedef {(template: RequestTemplate, count: number) => Promise<void>} Send */

@@ -2,7 +2,7 @@
 
 import { execFile } from 'node:child_process';
 import { promisify } from 'node:util';
-import { meerkatPath } from '../../tests/dist/harness/paths.js';
+import { meerkatPath } from '../../tests/support/shipped-command.ts';
 
 /**
  * @typedef {object} Load

@@ -4,7 +4,7 @@ import { spawnSync } from 'node:child_process';
 import { readFileSync, writeFileSync } from 'node:fs';
 import { availableParallelism, cpus, totalmem } from 'node:os';
 import { join } from 'node:path';
-import { zooKeeperClassPath } from '../../tests/dist/harness/peers.js';
+import { zooKeeperClassPath } from '../../tests/support/peers.ts';
 import { root } from '../../tools/shared/set-up.mjs';
 
 /** A smaller advantage is within the noise of a shared machine. */

@@ -5,14 +5,14 @@ import { connect } from 'node:net';
 import { join } from 'node:path';
 import { promisify } from 'node:util';
 import { OpCode, writeExistsRequest } from '@meerkat/protocol';
-import { Ensemble } from '../../tests/dist/harness/ensemble.js';
-import { meerkatPath } from '../../tests/dist/harness/paths.js';
-import { freePort } from '../../tests/dist/harness/ports.js';
-import { ServerProcess } from '../../tests/dist/harness/server-process.js';
+import { Ensemble } from '../../tests/support/ensemble.ts';
+import { freePort } from '../../tests/support/ports.ts';
+import { ServerProcess } from '../../tests/support/server-process.ts';
+import { meerkatPath } from '../../tests/support/shipped-command.ts';
 import { connectFrame, requestFrame } from './frames.mjs';
 
-/** @typedef {import('../../tests/dist/harness/server-process.js').Target} Target */
-/** @typedef {import('../../tests/dist/harness/server-process.js').Config} Config */
+/** @typedef {import('../../tests/support/server-process.ts').Target} Target */
+/** @typedef {import('../../tests/support/server-process.ts').Config} Config */
 
 /**
  * @typedef {object} ServerOptions
@@ -20,7 +20,8 @@ import { connectFrame, requestFrame } from './frames.mjs';
  * @property {string} dataDirectory made when it does not exist
  * @property {Config} [config] keys of zoo.cfg, beside those that all servers have
  * @property {string[]} [nodeArguments] for Meerkat
- * @property {string | undefined} [executable] a single executable to run instead of this clone
+ * @property {string | undefined} [executable] a single executable, or the script of another
+ * build, to run instead of this clone's
  * @property {Record<string, string>} [environment] additional variables
  * @property {string | undefined} [heap] for Java, as -Xmx takes it
  */
@@ -143,13 +144,14 @@ export function withEnsembles(parent, [variant, ...others], use) {
 /**
  * Replaces the harness's settings for quick tests by the defaults of the servers.
  * @param {ServerOptions} options
- * @returns {import('../../tests/dist/harness/server-process.js').ServerOptions}
+ * @returns {import('../../tests/support/server-process.ts').ServerOptions}
  */
 export function asInProduction({ config, nodeArguments = [], executable, heap = '1g', ...others }) {
+  const program = executable ?? meerkatPath;
   return {
     ...others,
     config: { tickTime: 2000, preAllocSize: undefined, forceSync: 'yes', ...config },
-    command: executable ? [executable] : [process.execPath, ...nodeArguments, meerkatPath],
+    command: program.endsWith('.js') ? [process.execPath, ...nodeArguments, program] : [program],
     meerkatOptions: [],
     javaOptions: [`-Xmx${heap}`, '-Dorg.slf4j.simpleLogger.defaultLogLevel=error'],
   };

@@ -5,7 +5,7 @@ import { timesOf } from './process-times.mjs';
 import { startServer, withDirectory } from './servers.mjs';
 import { turnsOf } from './turns.mjs';
 
-/** @import { ServerProcess } from '../../tests/dist/harness/server-process.js' */
+/** @import { ServerProcess } from '../../tests/support/server-process.ts' */
 
 /** @typedef {import('../run.mjs').BenchSettings} BenchSettings */
 

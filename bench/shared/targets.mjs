@@ -1,4 +1,4 @@
-import { hasPeer } from '../../tests/dist/harness/peers.js';
+import { hasPeer } from '../../tests/support/peers.ts';
 import { turnsOf } from './turns.mjs';
 
 /**

@@ -3,7 +3,7 @@ import { execFileSync } from 'node:child_process';
 import { readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { createSecureContext } from 'node:tls';
-import { meerkatPath } from '../../tests/dist/harness/paths.js';
+import { meerkatPath } from '../../tests/support/shipped-command.ts';
 
 /** @typedef {ReturnType<typeof createTlsFiles>} TlsFiles */
 

@@ -15,7 +15,7 @@ import {
 } from '../shared/servers.mjs';
 import { fixed, megabytes, printTable, whole } from '../shared/table.mjs';
 
-/** @import { Ensemble } from '../../tests/dist/harness/ensemble.js' */
+/** @import { Ensemble } from '../../tests/support/ensemble.ts' */
 
 /** @typedef {(name: string, value: string) => void} Recording */
 

@@ -7,10 +7,10 @@ import { join } from 'node:path';
 import { setTimeout as delay } from 'node:timers/promises';
 import { promisify } from 'node:util';
 import { childrenTemplate } from '@meerkat/cli';
-import { zooKeeperClassPath } from '../../tests/dist/harness/peers.js';
+import { zooKeeperClassPath } from '../../tests/support/peers.ts';
 import { repeatUntil, snapshotsIn, withSession, writeUntil } from '../shared/large-tree.mjs';
 
-/** @import { ServerProcess } from '../../tests/dist/harness/server-process.js' */
+/** @import { ServerProcess } from '../../tests/support/server-process.ts' */
 
 /**
  * @typedef {object} Trial

@@ -10,7 +10,7 @@ import { median, milliseconds, printTable, targetResult, whole } from '../shared
 import { alternate } from '../shared/targets.mjs';
 import * as disturbances from './disturbances.mjs';
 
-/** @import { ServerProcess } from '../../tests/dist/harness/server-process.js' */
+/** @import { ServerProcess } from '../../tests/support/server-process.ts' */
 
 /** @typedef {import('../run.mjs').BenchSettings} BenchSettings */
 /** @typedef {import('../shared/servers.mjs').Target} Target */

@@ -6,7 +6,7 @@ import { connect } from 'node:net';
 import { join } from 'node:path';
 import { setTimeout as delay } from 'node:timers/promises';
 import { connect as connectTls, createSecureContext } from 'node:tls';
-import { freePort } from '../../tests/dist/harness/ports.js';
+import { freePort } from '../../tests/support/ports.ts';
 import { RawSession } from '../shared/raw-session.mjs';
 import { startServer, withDirectory } from '../shared/servers.mjs';
 import { readUntil } from '../shared/steady-reads.mjs';

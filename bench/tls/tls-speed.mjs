@@ -2,13 +2,13 @@
 import { once } from 'node:events';
 import { connect } from 'node:tls';
 import { dialOf, dialPlain, parseMix, runLoad } from '@meerkat/cli';
-import { freePort } from '../../tests/dist/harness/ports.js';
+import { freePort } from '../../tests/support/ports.ts';
 import { cpuMs, withDirectory, withEmptyServer } from '../shared/servers.mjs';
 import { fixed, median, printTable, targetResult, whole } from '../shared/table.mjs';
 import { alternate } from '../shared/targets.mjs';
 import { clientOptions, createTlsFiles } from '../shared/tls-files.mjs';
 
-/** @import { ServerProcess } from '../../tests/dist/harness/server-process.js' */
+/** @import { ServerProcess } from '../../tests/support/server-process.ts' */
 
 /** @typedef {import('../run.mjs').BenchSettings} BenchSettings */
 

@@ -6,7 +6,7 @@ import { join } from 'node:path';
 import { performance } from 'node:perf_hooks';
 import { createInterface } from 'node:readline';
 import { setTimeout as delay } from 'node:timers/promises';
-import { freePort } from '../../tests/dist/harness/ports.js';
+import { freePort } from '../../tests/support/ports.ts';
 import { compile } from '../shared/programs.mjs';
 import { RawSession } from '../shared/raw-session.mjs';
 import { cpuMs, withDirectory, withEnsemble } from '../shared/servers.mjs';
@@ -14,7 +14,7 @@ import { readUntil } from '../shared/steady-reads.mjs';
 import { median, milliseconds, printTable, ratio, targetResult, whole } from '../shared/table.mjs';
 import { createTlsFiles } from '../shared/tls-files.mjs';
 
-/** @import { Ensemble } from '../../tests/dist/harness/ensemble.js' */
+/** @import { Ensemble } from '../../tests/support/ensemble.ts' */
 
 /** @typedef {Record<'expired' | 'herdCpuMs', number>} Herd */
 

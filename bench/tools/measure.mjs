@@ -8,7 +8,7 @@ import { setTimeout as delay } from 'node:timers/promises';
 import { cpuMs } from '../shared/servers.mjs';
 
 /** @import { ZooKeeper } from '@meerkat/client' */
-/** @import { ServerProcess } from '../../tests/dist/harness/server-process.js' */
+/** @import { ServerProcess } from '../../tests/support/server-process.ts' */
 
 /**
  * @typedef {object} Site

@@ -1,7 +1,9 @@
 // The features that the benchmark times, through each of their interfaces. All work on the tree /t.
 import { readFileSync, rmSync } from 'node:fs';
 import { join } from 'node:path';
-import { meerkatPath, repositoryRoot } from '../../tests/dist/harness/paths.js';
+import { buildSync } from 'esbuild';
+import { repositoryRoot } from '../../tests/support/paths.ts';
+import { meerkatPath } from '../../tests/support/shipped-command.ts';
 import { superuser } from './measure.mjs';
 import { widestPath } from './trees.mjs';
 
@@ -61,9 +63,19 @@ const confirmed = (method, target) => async (/** @type {Run} */ run, /** @type {
   await http(run, site, method, `${target}&digest=${digest}`);
 };
 
+/** Programs load a bundle, as users do. With the sources, they would also time their loading. */
+const bundledClient = join(repositoryRoot, '.build', 'bench-client.mjs');
+buildSync({
+  entryPoints: [join(repositoryRoot, 'packages/client/src/index.ts')],
+  outfile: bundledClient,
+  bundle: true,
+  platform: 'node',
+  format: 'esm',
+});
+
 /** @param {string} body runs with a client `zk` */
 const program = (body) => (/** @type {Run} */ run) => {
-  const client = JSON.stringify(join(repositoryRoot, 'packages/client/dist/index.js'));
+  const client = JSON.stringify(bundledClient);
   const text = `const { connect } = await import(${client}); const zk = await connect(process.env.MEERKAT_SERVER); ${body}; await zk.close();`;
   return run(process.execPath, '--input-type=module', '-e', text);
 };

@@ -2,9 +2,9 @@
 import { existsSync } from 'node:fs';
 import { join } from 'node:path';
 import { connect } from '@meerkat/client';
-import { zooKeeperClassPath } from '../../tests/dist/harness/peers.js';
-import { freePort } from '../../tests/dist/harness/ports.js';
-import { superuserKey } from '../../tests/dist/support/admin/superuser.js';
+import { superuserKey } from '../../tests/support/admin/superuser.ts';
+import { zooKeeperClassPath } from '../../tests/support/peers.ts';
+import { freePort } from '../../tests/support/ports.ts';
 import { choose } from '../shared/choose.mjs';
 import { withDirectory, withServer } from '../shared/servers.mjs';
 import { printTable, ratio, rounded, whole } from '../shared/table.mjs';

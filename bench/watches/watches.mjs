@@ -21,8 +21,8 @@ export function watches() {
 
 /** @param {string} name one of the shapes */
 async function measure(name) {
-  const { asZxid } = await import('../../packages/protocol/dist/index.js');
-  const { WatchTable } = await import('../../packages/engine/dist/watches/watch-table.js');
+  const { asZxid } = await import('../../packages/protocol/src/index.ts');
+  const { WatchTable } = await import('../../packages/engine/src/watches/watch-table.ts');
   const ownPaths = name === shapes[1];
   const encoder = new TextEncoder();
   const scratch = new Uint8Array(256);

@@ -6,7 +6,7 @@ import { appendFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { text } from 'node:stream/consumers';
 import { dialOf, runLoad } from '@meerkat/cli';
-import { meerkatPath } from '../../tests/dist/harness/paths.js';
+import { meerkatPath } from '../../tests/support/shipped-command.ts';
 import {
   configOf,
   createFolder,

@@ -15,7 +15,7 @@ await withZooKeeper(async (connectString, root) => {
   const providers = new Map<string, ChildProcess>();
   try {
     for (const id of ids) {
-      const program = fileURLToPath(new URL('provider.js', import.meta.url));
+      const program = fileURLToPath(new URL('provider.ts', import.meta.url));
       providers.set(id, fork(program, [connectString, basePath, id]));
     }
     await Promise.all([...providers.values()].map((child) => once(child, 'message')));

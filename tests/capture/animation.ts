@@ -4,9 +4,9 @@
  */
 import { join } from 'node:path';
 import { test } from 'node:test';
-import { runProgramOk } from '../harness/child-processes.ts';
-import { repositoryRoot, temporaryDirectory } from '../harness/paths.ts';
 import { button, see } from '../support/browser.ts';
+import { runProgramOk } from '../support/child-processes.ts';
+import { repositoryRoot, temporaryDirectory } from '../support/paths.ts';
 import { openPlayground } from '../support/playground/playground.ts';
 import { card, settled, stepUntil } from '../support/playground/stage.ts';
 

@@ -1,9 +1,9 @@
 import { cpSync, mkdirSync, readFileSync, rmSync, truncateSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
-import { temporaryDirectory } from '../harness/paths.ts';
-import { ServerProcess } from '../harness/server-process.ts';
 import { endOfRecords, logFiles, newestLog } from '../support/log-files.ts';
 import { makeTreeAndKill } from '../support/make-tree.ts';
+import { temporaryDirectory } from '../support/paths.ts';
+import { ServerProcess } from '../support/server-process.ts';
 import { dumpTree } from '../support/tree-dump.ts';
 
 /** One data directory to capture. */

@@ -2,20 +2,20 @@
  * Records the frames between real clients and a Java server, and data directories of the Java
  * server, as fixtures for the unit tests: packages/protocol/src/testdata/golden/*.json and
  * packages/engine/src/storage/testdata/java-3.8.0/. Run manually, after a build, on a machine with
- * the peers: node tests/dist/capture/capture-golden.js
+ * the peers: node tests/capture/capture-golden.ts
  */
 import { spawn } from 'node:child_process';
 import { once } from 'node:events';
 import { mkdirSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { createInterface } from 'node:readline';
-import type { GoldenFrame } from '#packages/protocol/dist/testing/golden.js';
-import { track } from '../harness/child-processes.ts';
-import { javaArguments } from '../harness/java-programs.ts';
-import { programsDirectory, repositoryRoot } from '../harness/paths.ts';
-import { javaZooKeeperVersion, pythonPath } from '../harness/peers.ts';
-import { ServerProcess } from '../harness/server-process.ts';
+import type { GoldenFrame } from '#packages/protocol/src/testing/golden.ts';
+import { track } from '../support/child-processes.ts';
+import { javaArguments } from '../support/java-programs.ts';
+import { programsDirectory, repositoryRoot } from '../support/paths.ts';
+import { javaZooKeeperVersion, pythonPath } from '../support/peers.ts';
 import { type RecordedFrame, RecordingProxy } from '../support/recording-proxy.ts';
+import { ServerProcess } from '../support/server-process.ts';
 import { captureDataDirectories } from './capture-data-directories.ts';
 import { handMadeExchanges } from './capture-hand-made.ts';
 

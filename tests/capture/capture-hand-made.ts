@@ -1,5 +1,5 @@
 import { connect } from 'node:net';
-import type { GoldenFrame } from '#packages/protocol/dist/testing/golden.js';
+import type { GoldenFrame } from '#packages/protocol/src/testing/golden.ts';
 
 /** A frame in hexadecimal digits without the length; spaces are allowed. */
 interface HandMade {

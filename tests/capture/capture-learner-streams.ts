@@ -1,7 +1,7 @@
 /**
  * Records the packets between learners and a leader of a Java ensemble, as fixtures for the unit
  * tests: packages/engine/src/replication/testdata/java-3.8.0/*.json. Run manually, after a build,
- * on a machine with the peers: node tests/dist/capture/capture-learner-streams.js
+ * on a machine with the peers: node tests/capture/capture-learner-streams.ts
  */
 import { mkdirSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
@@ -9,14 +9,14 @@ import { setTimeout as delay } from 'node:timers/promises';
 import { connect, type ZooKeeper } from '@meerkat/client';
 import { adler32, logFileName } from '@meerkat/engine';
 import { asZxid, JuteWriter, OpCode, writeSetDataTxn, writeTxnHeader } from '@meerkat/protocol';
-import { repositoryRoot } from '../harness/paths.ts';
-import { javaZooKeeperVersion } from '../harness/peers.ts';
-import { freePort } from '../harness/ports.ts';
-import { parseConfig, ServerProcess } from '../harness/server-process.ts';
-import { until } from '../harness/until.ts';
 import { LearnerRecorder, type RecordedPacket } from '../support/learner-recorder.ts';
+import { repositoryRoot } from '../support/paths.ts';
+import { javaZooKeeperVersion } from '../support/peers.ts';
+import { freePort } from '../support/ports.ts';
 import { RecordingProxy } from '../support/recording-proxy.ts';
 import { encodeRequest } from '../support/requests.ts';
+import { parseConfig, ServerProcess } from '../support/server-process.ts';
+import { until } from '../support/until.ts';
 import { RawConnection } from '../support/wire.ts';
 
 const target = join(repositoryRoot, 'packages/engine/src/replication/testdata/java-3.8.0');

@@ -3,7 +3,7 @@
  * tests/process/promises/stored-data.test.ts. Its own server, commands and client write the files,
  * and report the expected content.
  *
- *     node tests/dist/capture/capture-release.js <built checkout> <version>
+ *     node tests/capture/capture-release.ts <installed checkout> <version>
  */
 import { existsSync, writeFileSync } from 'node:fs';
 import { join, resolve } from 'node:path';
@@ -51,7 +51,7 @@ const writers: Readonly<Record<string, Writer>> = {
 
 const [checkout, name] = process.argv.slice(2);
 if (checkout === undefined || name === undefined) {
-  throw new Error('Usage: capture-release.js <built checkout> <version>');
+  throw new Error('Usage: capture-release.js <installed checkout> <version>');
 }
 const target = archivePathOf(name);
 if (existsSync(target)) throw new Error(`Cannot capture ${name}: ${target} exists`);

@@ -11,8 +11,8 @@ import { setTimeout as delay } from 'node:timers/promises';
 import type { ZooKeeper } from '@meerkat/client';
 import { LeaderLatch, ReadWriteLock, Semaphore } from '@meerkat/client/recipes';
 import type { Page } from 'playwright-core';
-import { repositoryRoot } from '../harness/paths.ts';
-import { parseConfig, ServerProcess } from '../harness/server-process.ts';
+import { repositoryRoot } from '../support/paths.ts';
+import { parseConfig, ServerProcess } from '../support/server-process.ts';
 import '../support/console/member-hosts.ts';
 import { button, openPage, see } from '../support/browser.ts';
 import { signIn, visit } from '../support/console/console-page.ts';
@@ -109,8 +109,8 @@ void test('the console is photographed', async (t) => {
 function member(t: TestContext, id: number): ServerProcess {
   const host = `zk${id}`;
   const modules = [
-    '../support/console/member-hosts.js',
-    ...(id === 2 ? ['../support/admin/slow-member.js'] : []),
+    '../support/console/member-hosts.ts',
+    ...(id === 2 ? ['../support/admin/slow-member.ts'] : []),
   ];
   const imports = modules.map((path) => `--import=${new URL(path, import.meta.url).href}`);
   const servers = [1, 2, 3].map((n) => `server.${n}=zk${n}:2888:3888;zk${n}:${2180 + n}`);

@@ -1,13 +1,13 @@
 import { cpSync, mkdirSync, mkdtempSync } from 'node:fs';
 import { join } from 'node:path';
-import { Ensemble } from '../harness/ensemble.ts';
-import { hasPeer } from '../harness/peers.ts';
+import { Ensemble } from '../support/ensemble.ts';
+import { hasPeer } from '../support/peers.ts';
 import {
   type Config,
   parseConfig,
   type ServerOptions,
   ServerProcess,
-} from '../harness/server-process.ts';
+} from '../support/server-process.ts';
 import { SlowDisk } from '../support/slow-disk.ts';
 import {
   clients,

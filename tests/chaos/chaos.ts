@@ -5,7 +5,7 @@ import { appendFileSync, mkdtempSync, rmSync, statSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join, resolve } from 'node:path';
 import { parseArgs } from 'node:util';
-import { hasPeer, type PeerName } from '../harness/peers.ts';
+import { hasPeer, type PeerName } from '../support/peers.ts';
 import { ChaosEnsemble } from './chaos-ensemble.ts';
 import { type ChaosReport, ChaosRun } from './chaos-run.ts';
 import { checkRun } from './check-run.ts';

@@ -4,7 +4,7 @@ import { join } from 'node:path';
 import { test } from 'node:test';
 import { OpCode } from '@meerkat/protocol';
 import { type RecordedEntry, RecordedHistory } from '@meerkat/simulator';
-import { repositoryRoot, temporaryDirectory } from '../harness/paths.ts';
+import { repositoryRoot, temporaryDirectory } from '../support/paths.ts';
 import { tickTimeMs } from './chaos-ensemble.ts';
 import { checkHistory } from './check-history.ts';
 

@@ -1,6 +1,6 @@
-import { runProgram } from '../harness/child-processes.ts';
-import { porcupinePath } from '../harness/paths.ts';
-import { hasPeer } from '../harness/peers.ts';
+import { runProgram } from '../support/child-processes.ts';
+import { porcupinePath } from '../support/paths.ts';
+import { hasPeer } from '../support/peers.ts';
 import { checkHistory, eachLine } from './check-history.ts';
 import { checkLock } from './check-lock.ts';
 import type { HolderEntry } from './lock-holders.ts';

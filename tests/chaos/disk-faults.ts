@@ -1,7 +1,7 @@
 import { setTimeout as delay } from 'node:timers/promises';
-import { pollTimeoutMs } from '../harness/four-letter-words.ts';
-import type { ServerProcess } from '../harness/server-process.ts';
-import { until } from '../harness/until.ts';
+import { pollTimeoutMs } from '../support/four-letter-words.ts';
+import type { ServerProcess } from '../support/server-process.ts';
+import { until } from '../support/until.ts';
 import { type Fault, some } from './fault.ts';
 
 /** Faults of the members' disks. */

@@ -1,6 +1,6 @@
 import { rmSync } from 'node:fs';
 import { setTimeout as delay } from 'node:timers/promises';
-import { until } from '../harness/until.ts';
+import { until } from '../support/until.ts';
 import type { Fault } from './fault.ts';
 
 /** Faults caused by servers with the id of a member. */

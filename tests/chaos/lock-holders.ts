@@ -1,12 +1,12 @@
 import { rmSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
-import { pollTimeoutMs } from '../harness/four-letter-words.ts';
-import { javaArguments } from '../harness/java-programs.ts';
-import { programsDirectory } from '../harness/paths.ts';
-import { type PeerName, pythonPath } from '../harness/peers.ts';
-import { type Command, RunningProgram } from '../harness/running-program.ts';
-import type { ServerProcess } from '../harness/server-process.ts';
-import { until } from '../harness/until.ts';
+import { pollTimeoutMs } from '../support/four-letter-words.ts';
+import { javaArguments } from '../support/java-programs.ts';
+import { programsDirectory } from '../support/paths.ts';
+import { type PeerName, pythonPath } from '../support/peers.ts';
+import { type Command, RunningProgram } from '../support/running-program.ts';
+import type { ServerProcess } from '../support/server-process.ts';
+import { until } from '../support/until.ts';
 import type { ChaosEnsemble } from './chaos-ensemble.ts';
 import { Recorder } from './recorder.ts';
 

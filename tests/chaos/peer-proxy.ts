@@ -1,5 +1,5 @@
 import { connect, createServer, type Server, type Socket } from 'node:net';
-import { listenOnLoopback } from '../harness/ports.ts';
+import { listenOnLoopback } from '../support/ports.ts';
 import type { WayState } from './members-network.ts';
 
 /**

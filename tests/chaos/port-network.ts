@@ -1,4 +1,4 @@
-import { freePort } from '../harness/ports.ts';
+import { freePort } from '../support/ports.ts';
 import type { MemberAddress, MembersNetwork, WayState } from './members-network.ts';
 import { PeerProxy } from './peer-proxy.ts';
 

@@ -1,4 +1,4 @@
-import type { ServerProcess } from '../harness/server-process.ts';
+import type { ServerProcess } from '../support/server-process.ts';
 import type { Recorder } from './recorder.ts';
 
 /** Reads the roles and epochs of the members from their log output. */

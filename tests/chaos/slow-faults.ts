@@ -1,7 +1,7 @@
 import { setTimeout as delay } from 'node:timers/promises';
 import { connect, ZooKeeperError } from '@meerkat/client';
-import type { ServerProcess } from '../harness/server-process.ts';
 import type { Draws } from '../support/draws.ts';
+import type { ServerProcess } from '../support/server-process.ts';
 import type { ChaosEnsemble } from './chaos-ensemble.ts';
 import { type Fault, some } from './fault.ts';
 import type { Recorder } from './recorder.ts';

@@ -4,8 +4,8 @@ import { readFileSync } from 'node:fs';
 import { availableParallelism } from 'node:os';
 import { basename, dirname, resolve } from 'node:path';
 import { parseArgs } from 'node:util';
-import { runProgram } from '../harness/child-processes.ts';
-import { repositoryRoot } from '../harness/paths.ts';
+import { runProgram } from '../support/child-processes.ts';
+import { repositoryRoot } from '../support/paths.ts';
 import { Fuzzer, type FuzzJob } from './fuzzer/fuzzer.ts';
 import { divideInputs, findTarget, targetTable } from './target-table.ts';
 
@@ -70,7 +70,7 @@ async function fuzz(job: FuzzJob): Promise<void> {
 
 /** Sends damaged frames to one server over many connections, and checks that its memory is flat. */
 async function runLongLivedServer(frames: number): Promise<void> {
-  const args = ['--expose-gc', 'packages/simulator/dist/testing/fuzz-main.js'];
+  const args = ['--expose-gc', 'packages/simulator/src/testing/fuzz-main.ts'];
   args.push(String(frames), String(seed));
   const startMs = performance.now();
   const options = { cwd: repositoryRoot, timeoutMs: 2 ** 31 - 1 };

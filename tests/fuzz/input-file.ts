@@ -1,6 +1,6 @@
 import { ftruncateSync, openSync, writeSync } from 'node:fs';
 import { join } from 'node:path';
-import { temporaryDirectory } from '../harness/paths.ts';
+import { temporaryDirectory } from '../support/paths.ts';
 
 /** A temporary file for a parser that takes a path. It stays open until the process ends. */
 export class InputFile {

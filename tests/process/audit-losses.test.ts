@@ -10,12 +10,12 @@ import {
 import { join } from 'node:path';
 import { type TestContext, test } from 'node:test';
 import { connect, NoNodeError } from '@meerkat/client';
-import { fourLetterWord } from '../harness/four-letter-words.ts';
-import { runMeerkat } from '../harness/meerkat.ts';
-import { temporaryDirectory } from '../harness/paths.ts';
-import { until } from '../harness/until.ts';
 import { startAdminServer } from '../support/admin/admin-servers.ts';
 import { request } from '../support/admin/http.ts';
+import { fourLetterWord } from '../support/four-letter-words.ts';
+import { runMeerkat } from '../support/meerkat.ts';
+import { temporaryDirectory } from '../support/paths.ts';
+import { until } from '../support/until.ts';
 
 async function start(t: TestContext, config = {}) {
   const file = join(temporaryDirectory('audit'), 'audit.log');

@@ -7,9 +7,9 @@ import {
   type WatchStreamMode,
   type ZooKeeper,
 } from '@meerkat/client';
-import { peerTest } from '../harness/peers.ts';
-import { serverPeers as peers, withServer } from '../harness/server-process.ts';
 import { withClients } from '../support/clients.ts';
+import { peerTest } from '../support/peers.ts';
+import { serverPeers as peers, withServer } from '../support/server-process.ts';
 
 /*
  * Tests extensions of the client with real servers: streams of watch events, changes of the server

@@ -1,6 +1,6 @@
 import { test } from 'node:test';
-import { Ensemble } from '../harness/ensemble.ts';
 import { patientHold, startWriters } from '../support/counting-writers.ts';
+import { Ensemble } from '../support/ensemble.ts';
 
 /* tests/soak/ensembles/election-hold.test.ts has the other kinds of connections and members. */
 

@@ -4,10 +4,14 @@ import { createRequire } from 'node:module';
 import { join } from 'node:path';
 import { chdir } from 'node:process';
 import { test } from 'node:test';
-import { compileExamples } from '../examples/compile-examples.ts';
-import { blocksOfDocument, blocksOfPackage, blocksOfTables } from '../examples/example-blocks.ts';
-import { runExample } from '../examples/run-example.ts';
-import { repositoryRoot, temporaryDirectory } from '../harness/paths.ts';
+import { compileExamples } from '../support/examples/compile-examples.ts';
+import {
+  blocksOfDocument,
+  blocksOfPackage,
+  blocksOfTables,
+} from '../support/examples/example-blocks.ts';
+import { runExample } from '../support/examples/run-example.ts';
+import { repositoryRoot, temporaryDirectory } from '../support/paths.ts';
 
 /* Compiles and runs the examples in documents and doc comments. */
 

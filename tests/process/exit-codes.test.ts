@@ -5,10 +5,10 @@ import { createServer } from 'node:http';
 import type { AddressInfo } from 'node:net';
 import { join } from 'node:path';
 import { before, test } from 'node:test';
-import { runMeerkat, runMeerkatOk } from '../harness/meerkat.ts';
-import { repositoryRoot, temporaryDirectory } from '../harness/paths.ts';
-import { freePort } from '../harness/ports.ts';
 import { machineWith } from '../support/admin/service-machine.ts';
+import { runMeerkat, runMeerkatOk } from '../support/meerkat.ts';
+import { repositoryRoot, temporaryDirectory } from '../support/paths.ts';
+import { freePort } from '../support/ports.ts';
 
 /* The table "Exit codes" of docs/reference/commands.md. The expected codes come from that page. */
 

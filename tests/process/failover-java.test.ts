@@ -1,6 +1,6 @@
-import { Ensemble } from '../harness/ensemble.ts';
-import { peerTest } from '../harness/peers.ts';
+import { Ensemble } from '../support/ensemble.ts';
 import { surviveFailover } from '../support/failover.ts';
+import { peerTest } from '../support/peers.ts';
 
 /* Any member may lead. tests/soak/ensembles/ensemble.test.ts has each mix with a chosen leader. */
 

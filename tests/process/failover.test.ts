@@ -1,5 +1,5 @@
 import { test } from 'node:test';
-import { Ensemble } from '../harness/ensemble.ts';
+import { Ensemble } from '../support/ensemble.ts';
 import { surviveFailover } from '../support/failover.ts';
 
 test('three members lose no write when their leader is killed', { timeout: 120_000 }, async (t) => {

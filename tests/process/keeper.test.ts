@@ -3,10 +3,10 @@ import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { test } from 'node:test';
 import { keeperOperations as keeper, operations } from '@meerkat/simulator';
-import { runMeerkatOk } from '../harness/meerkat.ts';
-import { temporaryDirectory } from '../harness/paths.ts';
-import { withServer } from '../harness/server-process.ts';
 import { withClient } from '../support/clients.ts';
+import { runMeerkatOk } from '../support/meerkat.ts';
+import { temporaryDirectory } from '../support/paths.ts';
+import { withServer } from '../support/server-process.ts';
 import { WireClient } from '../support/wire-client.ts';
 
 const { create, multi, sequential } = operations;

@@ -1,7 +1,7 @@
 import type { TestContext } from 'node:test';
 import { SeededRandom } from '@meerkat/world';
-import { peerTest } from '../harness/peers.ts';
-import { serverPeers as peers, withServer } from '../harness/server-process.ts';
+import { peerTest } from '../support/peers.ts';
+import { serverPeers as peers, withServer } from '../support/server-process.ts';
 import { Writer } from './kill-9/writer.ts';
 
 /*

@@ -1,8 +1,8 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { connect } from '@meerkat/client';
-import { runMeerkat, runMeerkatOk } from '../harness/meerkat.ts';
 import { connectedServer } from '../support/archive/stored-backup.ts';
+import { runMeerkat, runMeerkatOk } from '../support/meerkat.ts';
 
 test('a server, the doctor and a restore read a value that was written with a higher jute.maxbuffer', async (t) => {
   const value = Buffer.alloc(3_000_000, 'x');

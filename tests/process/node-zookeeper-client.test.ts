@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict';
 import { createRequire } from 'node:module';
-import { peerTest } from '../harness/peers.ts';
-import { type ServerProcess, withServer } from '../harness/server-process.ts';
+import { peerTest } from '../support/peers.ts';
+import { type ServerProcess, withServer } from '../support/server-process.ts';
 
 /*
  * Tests the npm package node-zookeeper-client, which uses the protocol of ZooKeeper 3.4 and

@@ -21,9 +21,9 @@ import {
   WorkQueue,
   type ZnodeCache,
 } from '@meerkat/client/recipes';
-import { peerTest } from '../harness/peers.ts';
-import { serverPeers as peers, withServer } from '../harness/server-process.ts';
 import { withClients } from '../support/clients.ts';
+import { peerTest } from '../support/peers.ts';
+import { serverPeers as peers, withServer } from '../support/server-process.ts';
 
 /* Tests the recipes of our client with several clients on one server. */
 

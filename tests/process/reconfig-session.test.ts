@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { Ensemble } from '../harness/ensemble.ts';
-import { runMeerkatOk } from '../harness/meerkat.ts';
+import { Ensemble } from '../support/ensemble.ts';
+import { runMeerkatOk } from '../support/meerkat.ts';
 
 test("the shell closes its session after a reconfig that changes its own member's role", async (t) => {
   const ensemble = await Ensemble.of(t, {

@@ -2,10 +2,10 @@ import assert from 'node:assert/strict';
 import { readdirSync, readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { test } from 'node:test';
-import { runProgramOk } from '../harness/child-processes.ts';
-import { temporaryDirectory } from '../harness/paths.ts';
-import { freePort } from '../harness/ports.ts';
-import { meerkatCommand, RunningProgram } from '../harness/running-program.ts';
+import { runProgramOk } from '../support/child-processes.ts';
+import { temporaryDirectory } from '../support/paths.ts';
+import { freePort } from '../support/ports.ts';
+import { meerkatCommand, RunningProgram } from '../support/running-program.ts';
 
 /** Saves a text as Notepad does with a byte order mark. */
 function save(path: string, text: string): void {

@@ -6,9 +6,10 @@ import { join } from 'node:path';
 import { text } from 'node:stream/consumers';
 import { test } from 'node:test';
 import { connect } from '@meerkat/client';
-import { runProgram, track } from '../harness/child-processes.ts';
-import { meerkatPath, temporaryDirectory } from '../harness/paths.ts';
-import { ServerProcess } from '../harness/server-process.ts';
+import { runProgram, track } from '../support/child-processes.ts';
+import { temporaryDirectory } from '../support/paths.ts';
+import { ServerProcess } from '../support/server-process.ts';
+import { meerkatPath } from '../support/shipped-command.ts';
 
 const posix = { skip: process.platform === 'win32' };
 

@@ -1,10 +1,10 @@
 import assert from 'node:assert/strict';
 import { readdirSync } from 'node:fs';
 import { test } from 'node:test';
-import { fourLetterWord } from '../harness/four-letter-words.ts';
-import { temporaryDirectory } from '../harness/paths.ts';
-import { freePort } from '../harness/ports.ts';
-import { meerkatCommand, RunningProgram } from '../harness/running-program.ts';
+import { fourLetterWord } from '../support/four-letter-words.ts';
+import { temporaryDirectory } from '../support/paths.ts';
+import { freePort } from '../support/ports.ts';
+import { meerkatCommand, RunningProgram } from '../support/running-program.ts';
 
 test('a test server takes a fixed port, and a second one there names the option', async (t) => {
   const [port, cwd] = [await freePort(), temporaryDirectory('test-server')];

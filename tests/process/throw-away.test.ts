@@ -3,13 +3,13 @@ import { rmSync } from 'node:fs';
 import { join } from 'node:path';
 import { type TestContext, test } from 'node:test';
 import type { Cluster } from '@meerkat/api';
-import { Ensemble } from '../harness/ensemble.ts';
-import { runMeerkat } from '../harness/meerkat.ts';
-import { freePort } from '../harness/ports.ts';
-import { type Config, ServerProcess } from '../harness/server-process.ts';
 import { adminKeys } from '../support/admin/admin-servers.ts';
 import { withClient } from '../support/clients.ts';
+import { Ensemble } from '../support/ensemble.ts';
 import { logFiles } from '../support/log-files.ts';
+import { runMeerkat } from '../support/meerkat.ts';
+import { freePort } from '../support/ports.ts';
+import { type Config, ServerProcess } from '../support/server-process.ts';
 
 /*
  * `acceptLossAutomatically` ends the waits that three of ZooKeeper's own tests run into.

@@ -5,9 +5,9 @@ import {
   TransactionCoordinator,
   TransactionParticipant,
 } from '@meerkat/client/recipes';
-import { peerTest } from '../harness/peers.ts';
-import { serverPeers as peers, withServer } from '../harness/server-process.ts';
 import { withClients } from '../support/clients.ts';
+import { peerTest } from '../support/peers.ts';
+import { serverPeers as peers, withServer } from '../support/server-process.ts';
 
 /*
  * Tests two-phase transactions with both servers: transfers between accounts must not change the

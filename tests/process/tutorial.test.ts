@@ -10,17 +10,17 @@ import {
 import { join } from 'node:path';
 import { test } from 'node:test';
 import type { Cluster } from '@meerkat/api';
-import { runProgramOk } from '../harness/child-processes.ts';
-import { repositoryRoot } from '../harness/paths.ts';
-import { RunningProgram } from '../harness/running-program.ts';
+import { runProgramOk } from '../support/child-processes.ts';
+import { repositoryRoot } from '../support/paths.ts';
+import { RunningProgram } from '../support/running-program.ts';
 
 test('the tutorial works as it is printed', { timeout: 300_000 }, async (t) => {
   const page = readFileSync(join(repositoryRoot, 'docs/guides/tutorial.md'), 'utf8');
   const blocks = [...page.matchAll(/^```\w+\n(.*?)^```/gms)].map(([, text = '']) => text);
   const next = (): string => blocks.shift() ?? assert.fail('the page has ended');
 
-  // The runner has installed and built this clone. The test's folder stands for its root.
-  assert.equal(next(), 'npm ci && npm run build\n');
+  // This clone is installed already. The test's folder stands for its root.
+  assert.equal(next(), 'npm ci\n');
   const cwd = mkdtempSync(join(repositoryRoot, '.build', 'tutorial-'));
   t.after(() => rmSync(cwd, { recursive: true }));
   symlinkSync(join(repositoryRoot, 'node_modules'), join(cwd, 'node_modules'));
@@ -43,7 +43,7 @@ test('the tutorial works as it is printed', { timeout: 300_000 }, async (t) => {
   assert.ok((await run(next())).endsWith(next()));
 
   writeFileSync(
-    join(cwd, 'watch.mjs'),
+    join(cwd, 'watch.ts'),
     next().replace('127.0.0.1:2184', `${servers.split(',')[3]}`),
   );
   const watcher = start(next());

@@ -3,13 +3,13 @@ import { cpSync, existsSync, mkdirSync, readdirSync, rmSync, writeFileSync } fro
 import { join } from 'node:path';
 import { type TestContext, test } from 'node:test';
 import { connect } from '@meerkat/client';
-import { Ensemble } from '../harness/ensemble.ts';
-import { runMeerkat } from '../harness/meerkat.ts';
-import { repositoryRoot, temporaryDirectory } from '../harness/paths.ts';
-import { freePort } from '../harness/ports.ts';
-import { ServerProcess } from '../harness/server-process.ts';
 import { withClient } from '../support/clients.ts';
+import { Ensemble } from '../support/ensemble.ts';
 import { logFiles } from '../support/log-files.ts';
+import { runMeerkat } from '../support/meerkat.ts';
+import { repositoryRoot, temporaryDirectory } from '../support/paths.ts';
+import { freePort } from '../support/ports.ts';
+import { ServerProcess } from '../support/server-process.ts';
 
 /* The rules are tested in the simulator. These tests follow an operator through the messages. */
 

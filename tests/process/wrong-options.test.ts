@@ -3,11 +3,11 @@ import { readdirSync, readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { test } from 'node:test';
 import { connect } from '@meerkat/client';
-import { runMeerkat, runMeerkatOk } from '../harness/meerkat.ts';
-import { temporaryDirectory } from '../harness/paths.ts';
 import { startAdminServer } from '../support/admin/admin-servers.ts';
 import { machineWith } from '../support/admin/service-machine.ts';
 import { asSuperuser, superuserKey } from '../support/admin/superuser.ts';
+import { runMeerkat, runMeerkatOk } from '../support/meerkat.ts';
+import { temporaryDirectory } from '../support/paths.ts';
 
 const posix = { skip: process.platform === 'win32' };
 

@@ -1,10 +1,10 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { Ensemble } from '../harness/ensemble.ts';
-import { fourLetterWord } from '../harness/four-letter-words.ts';
-import { temporaryDirectory } from '../harness/paths.ts';
-import { freePort } from '../harness/ports.ts';
-import { RunningProgram } from '../harness/running-program.ts';
+import { Ensemble } from '../support/ensemble.ts';
+import { fourLetterWord } from '../support/four-letter-words.ts';
+import { temporaryDirectory } from '../support/paths.ts';
+import { freePort } from '../support/ports.ts';
+import { RunningProgram } from '../support/running-program.ts';
 
 /* The lines of ZooKeeper's log for which the tests of other projects wait. */
 

@@ -1,13 +1,13 @@
 import assert from 'node:assert/strict';
 import { readdirSync, readFileSync, statSync } from 'node:fs';
 import { join } from 'node:path';
-import { runProgramOk } from '../harness/child-processes.ts';
-import { repositoryRoot } from '../harness/paths.ts';
-import { type PeerName, peerTest } from '../harness/peers.ts';
-import { until } from '../harness/until.ts';
+import { runProgramOk } from '../support/child-processes.ts';
 import { scriptsOf } from '../support/guides.ts';
-import { artifactsOf } from './support/artifacts.ts';
-import { type RootShell, startOverlayRoot } from './support/overlay-root.ts';
+import { repositoryRoot } from '../support/paths.ts';
+import { type PeerName, peerTest } from '../support/peers.ts';
+import { artifactsOf } from '../support/release/artifacts.ts';
+import { type RootShell, startOverlayRoot } from '../support/release/overlay-root.ts';
+import { until } from '../support/until.ts';
 
 /* Installs the package with apt in copies of this machine, which has Debian's zookeeper. */
 

@@ -3,21 +3,21 @@ import { existsSync, readdirSync, readFileSync, statSync, writeFileSync } from '
 import { basename, join } from 'node:path';
 import type { TestContext } from 'node:test';
 import { connect } from '@meerkat/client';
-import { runProgramOk } from '../harness/child-processes.ts';
-import { fourLetterWord } from '../harness/four-letter-words.ts';
-import { repositoryRoot, temporaryDirectory } from '../harness/paths.ts';
-import { type PeerName, peerTest } from '../harness/peers.ts';
-import { freePort } from '../harness/ports.ts';
-import { patienceMs, until } from '../harness/until.ts';
 import { request } from '../support/admin/http.ts';
 import { asSuperuser, superuserKey } from '../support/admin/superuser.ts';
 import { untilBackup } from '../support/archive/supervised-backup.ts';
+import { runProgramOk } from '../support/child-processes.ts';
+import { fourLetterWord } from '../support/four-letter-words.ts';
+import { repositoryRoot, temporaryDirectory } from '../support/paths.ts';
+import { type PeerName, peerTest } from '../support/peers.ts';
+import { freePort } from '../support/ports.ts';
+import { assertServes } from '../support/release/built-pages.ts';
+import { Executable } from '../support/release/executable.ts';
 import { realm, TestKdc } from '../support/security/kdc.ts';
 import { storePassword } from '../support/security/pki.ts';
 import { jaasProperty, signInWithClient } from '../support/security/sasl-clients.ts';
 import { pki } from '../support/security/tls-server.ts';
-import { assertServes } from './support/built-pages.ts';
-import { Executable } from './support/executable.ts';
+import { patienceMs, until } from '../support/until.ts';
 
 /* Uses each thread, page and library that the executable loads from its embedded files. */
 

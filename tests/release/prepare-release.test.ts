@@ -3,7 +3,7 @@ import { execSync, spawnSync } from 'node:child_process';
 import { readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { test } from 'node:test';
-import { repositoryRoot, temporaryDirectory } from '../harness/paths.ts';
+import { repositoryRoot, temporaryDirectory } from '../support/paths.ts';
 
 /* Runs `npm run release` in new repositories that have the manifests of this one. */
 
@@ -21,7 +21,7 @@ class Repository {
   } as const;
 
   constructor(changelog: string) {
-    const files = `package*.json packages/*/package.json examples/*/package.json deploy ${playground}`;
+    const files = `package*.json packages/*/package.json deploy ${playground}`;
     execSync(`tar -c --exclude=node_modules tools ${files} | tar -x -C '${this.#cwd}'`, {
       cwd: repositoryRoot,
     });

@@ -5,10 +5,10 @@ import { join } from 'node:path';
 import { createInterface } from 'node:readline';
 import { after, before, test } from 'node:test';
 import type { Page } from 'playwright-core';
-import { runProgramOk, track } from '../harness/child-processes.ts';
-import { repositoryRoot, temporaryDirectory } from '../harness/paths.ts';
-import { peerTest } from '../harness/peers.ts';
 import { openPage, see } from '../support/browser.ts';
+import { runProgramOk, track } from '../support/child-processes.ts';
+import { repositoryRoot, temporaryDirectory } from '../support/paths.ts';
+import { peerTest } from '../support/peers.ts';
 
 /* Builds the documentation site for an address with a path, as forges have, and reads it. */
 

@@ -2,9 +2,9 @@ import assert from 'node:assert/strict';
 import { readdirSync, readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { test } from 'node:test';
-import { runProgramOk } from '../harness/child-processes.ts';
-import { repositoryRoot } from '../harness/paths.ts';
-import { condaTest, withCondaTools } from './support/conda-tools.ts';
+import { runProgramOk } from '../support/child-processes.ts';
+import { repositoryRoot } from '../support/paths.ts';
+import { condaTest, withCondaTools } from '../support/release/conda-tools.ts';
 
 const folder = join(repositoryRoot, '.github/workflows');
 const workflows = readdirSync(folder).map((name) => join(folder, name));

@@ -1,8 +1,8 @@
 import { setImmediate as nextTurn } from 'node:timers/promises';
-import { silentLog } from '#packages/server/dist/logging/log.js';
-import type { InquiryResult } from '#packages/server/dist/members/inquiry.js';
-import { LossAcceptor } from '#packages/server/dist/members/loss-acceptor.js';
-import { ScriptedCluster } from '#packages/simulator/dist/ensemble/scripted-cluster.js';
+import { silentLog } from '#packages/server/src/logging/log.ts';
+import type { InquiryResult } from '#packages/server/src/members/inquiry.ts';
+import { LossAcceptor } from '#packages/server/src/members/loss-acceptor.ts';
+import { ScriptedCluster } from '#packages/simulator/src/ensemble/scripted-cluster.ts';
 
 /** A simulated ensemble whose members can run the server's code of `acceptLossAutomatically`. */
 export class AcceptingCluster extends ScriptedCluster {

@@ -7,9 +7,9 @@ import {
   type Locator,
   type Page,
 } from 'playwright-core';
-import { temporaryDirectory } from '../harness/paths.ts';
-import { chromiumPath } from '../harness/peers.ts';
-import { patienceMs } from '../harness/until.ts';
+import { temporaryDirectory } from './paths.ts';
+import { chromiumPath } from './peers.ts';
+import { patienceMs } from './until.ts';
 
 let browser: Promise<Browser> | undefined;
 after(async () => (await browser)?.close());

@@ -1,5 +1,5 @@
 import assert from 'node:assert/strict';
-import type { ProgramResult } from '../harness/child-processes.ts';
+import type { ProgramResult } from './child-processes.ts';
 
 /**
  * Checks the output of a peer program, which prints a line `{"check": name, "ok": true}` for each

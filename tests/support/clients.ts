@@ -1,6 +1,6 @@
 import { createHash } from 'node:crypto';
 import { type ConnectOptions, connect, type ZooKeeper } from '@meerkat/client';
-import type { ServerProcess } from '../harness/server-process.ts';
+import type { ServerProcess } from './server-process.ts';
 
 /** A server or an ensemble, with what a client needs to get in. */
 export interface Servers {

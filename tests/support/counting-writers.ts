@@ -1,9 +1,9 @@
 import assert from 'node:assert/strict';
 import type { TestContext } from 'node:test';
 import { ConnectionLossError, type ConnectOptions, connect, type ZooKeeper } from '@meerkat/client';
-import type { Ensemble } from '../harness/ensemble.ts';
-import type { ServerProcess } from '../harness/server-process.ts';
-import { until } from '../harness/until.ts';
+import type { Ensemble } from './ensemble.ts';
+import type { ServerProcess } from './server-process.ts';
+import { until } from './until.ts';
 
 /** Keys of zoo.cfg with which no hold ends because the machine is busy. */
 export const patientHold = { electionHoldMs: 20_000, minSessionTimeout: 60_000, syncLimit: 40 };

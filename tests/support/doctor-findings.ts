@@ -1,5 +1,5 @@
-import { runMeerkat } from '../harness/meerkat.ts';
-import type { ServerProcess } from '../harness/server-process.ts';
+import { runMeerkat } from './meerkat.ts';
+import type { ServerProcess } from './server-process.ts';
 
 interface Finding {
   readonly check: string;

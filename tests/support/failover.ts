@@ -1,4 +1,4 @@
-import type { Ensemble } from '../harness/ensemble.ts';
+import type { Ensemble } from './ensemble.ts';
 import { Load } from './load-client.ts';
 import { assertSameTrees } from './trees.ts';
 

@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict';
 import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
-import { repositoryRoot } from '../harness/paths.ts';
+import { repositoryRoot } from './paths.ts';
 import { readReleaseFile } from './releases.ts';
 
 /**

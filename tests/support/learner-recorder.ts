@@ -1,6 +1,6 @@
 import { connect, createServer, type Server, type Socket } from 'node:net';
 import { JuteError, JuteReader, readQuorumPacket } from '@meerkat/protocol';
-import { listenOnLoopback } from '../harness/ports.ts';
+import { listenOnLoopback } from './ports.ts';
 
 /** A packet between a learner and its leader, or the stream of a snapshot. */
 export interface RecordedPacket {

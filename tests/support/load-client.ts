@@ -8,7 +8,7 @@ import {
   type WatchEvent,
   type ZooKeeper,
 } from '@meerkat/client';
-import { until } from '../harness/until.ts';
+import { until } from './until.ts';
 
 const root = '/load';
 

@@ -1,8 +1,8 @@
 import { spawn } from 'node:child_process';
 import { createInterface } from 'node:readline';
-import { track } from '../harness/child-processes.ts';
-import { javaArguments } from '../harness/java-programs.ts';
-import type { ServerProcess } from '../harness/server-process.ts';
+import { track } from './child-processes.ts';
+import { javaArguments } from './java-programs.ts';
+import type { ServerProcess } from './server-process.ts';
 
 /**
  * Runs TreeMaker.java, which creates nodes of all kinds under `/name`. Kills the server while one

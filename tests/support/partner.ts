@@ -1,6 +1,6 @@
 import { type ChildProcess, spawn } from 'node:child_process';
 import { createInterface } from 'node:readline';
-import { track } from '../harness/child-processes.ts';
+import { track } from './child-processes.ts';
 
 /**
  * A program in another language that executes commands: one line per command and one line per

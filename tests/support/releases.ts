@@ -1,9 +1,9 @@
 import { execFileSync, spawnSync } from 'node:child_process';
 import { mkdirSync, readFileSync } from 'node:fs';
-import { join } from 'node:path';
-import { runProgramOk } from '../harness/child-processes.ts';
-import { repositoryRoot } from '../harness/paths.ts';
-import type { Command } from '../harness/running-program.ts';
+import { dirname, join } from 'node:path';
+import { runProgramOk } from './child-processes.ts';
+import { repositoryRoot } from './paths.ts';
+import type { Command } from './running-program.ts';
 import { storedReleases } from './stored-releases.ts';
 
 /** The changelog of this clone. */
@@ -40,17 +40,23 @@ function git(...args: readonly string[]): string {
   return execFileSync('git', args, { cwd: repositoryRoot, encoding: 'utf8' });
 }
 
+/** The checkout in which `buildRelease` builds the newest release. */
+export const releaseFolder: string = join(repositoryRoot, '.build/releases', newestRelease);
+
+/** The script of the bundled command in a built checkout, whose `meerkat` would run the sources. */
+export function shippedCommandIn(checkout: string): string {
+  return join(checkout, '.build/command/node_modules/@meerkat/cli/bin/meerkat.js');
+}
+
 /** Builds the newest release, unless an earlier run has, and returns its command. */
 export async function buildRelease(): Promise<Command> {
-  const builds = join(repositoryRoot, '.build/releases');
-  const folder = join(builds, newestRelease);
-  mkdirSync(builds, { recursive: true });
+  mkdirSync(dirname(releaseFolder), { recursive: true });
   // Test files that run at the same time may need the build, so they take turns. `timeout`
   // ends all processes of a build that hangs, because each of them holds the lock.
-  const build = ['timeout', '600', 'sh', '-ec', buildScript, 'sh', folder, releaseRevision];
+  const build = ['timeout', '600', 'sh', '-ec', buildScript, 'sh', releaseFolder, releaseRevision];
   const options = { cwd: repositoryRoot, timeoutMs: 1_200_000 };
-  await runProgramOk('flock', [`${folder}.lock`, ...build], options);
-  return [process.execPath, join(folder, 'packages/cli/bin/meerkat.js')];
+  await runProgramOk('flock', [`${releaseFolder}.lock`, ...build], options);
+  return [process.execPath, shippedCommandIn(releaseFolder)];
 }
 
 /** Its arguments are the folder and the revision. */

@@ -1,5 +1,5 @@
-import type { Ensemble } from '../harness/ensemble.ts';
-import type { ServerProcess } from '../harness/server-process.ts';
+import type { Ensemble } from './ensemble.ts';
+import type { ServerProcess } from './server-process.ts';
 
 /**
  * Restarts the followers first, then the leader. Waits until the member serves and all clients have

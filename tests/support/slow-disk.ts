@@ -1,8 +1,8 @@
 import { execFileSync } from 'node:child_process';
 import { existsSync, renameSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
-import { programsDirectory, temporaryDirectory } from '../harness/paths.ts';
-import type { ServerOptions } from '../harness/server-process.ts';
+import { programsDirectory, temporaryDirectory } from './paths.ts';
+import type { ServerOptions } from './server-process.ts';
 
 /** Delays the log of one server, Java or Meerkat. Needs the peer `gcc`. */
 export class SlowDisk {

@@ -4,12 +4,12 @@ import { mkdirSync, readdirSync, readFileSync, realpathSync, writeFileSync } fro
 import { hostname } from 'node:os';
 import { basename, dirname, join } from 'node:path';
 import type { ConnectOptions, StandardSchema, ZooKeeper } from '@meerkat/client';
-import { runProgramOk } from '../harness/child-processes.ts';
-import { filesIn, temporaryDirectory } from '../harness/paths.ts';
-import { freePort } from '../harness/ports.ts';
-import type { Command } from '../harness/running-program.ts';
-import type { Config } from '../harness/server-process.ts';
+import { runProgramOk } from './child-processes.ts';
 import { digestId } from './clients.ts';
+import { filesIn, temporaryDirectory } from './paths.ts';
+import { freePort } from './ports.ts';
+import type { Command } from './running-program.ts';
+import type { Config } from './server-process.ts';
 
 /** A znode as a client reads it. The data is in Latin-1, which has a character for each byte. */
 export interface Znode {

@@ -3,7 +3,7 @@
 import { readdirSync } from 'node:fs';
 import { basename, join } from 'node:path';
 import { createSync, extractSync } from 'tar';
-import { filesIn, repositoryRoot, temporaryDirectory } from '../harness/paths.ts';
+import { filesIn, repositoryRoot, temporaryDirectory } from './paths.ts';
 
 const archives = join(repositoryRoot, 'tests/process/promises/testdata');
 const extension = '.tar.gz';

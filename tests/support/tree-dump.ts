@@ -1,4 +1,4 @@
-import { runJava } from '../harness/java-programs.ts';
+import { runJava } from './java-programs.ts';
 
 /** Options of TreeDump.java. */
 export interface TreeDumpOptions {

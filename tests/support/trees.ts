@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
 import { connect, type ZooKeeper } from '@meerkat/client';
-import type { Ensemble } from '../harness/ensemble.ts';
+import type { Ensemble } from './ensemble.ts';
 
 /** Reads a tree as a client: a text with path, data and Stat for each znode. */
 export async function treeOf(zk: ZooKeeper, path = '/'): Promise<string[]> {

@@ -7,13 +7,13 @@ import { mkdirSync, readFileSync, symlinkSync, writeFileSync } from 'node:fs';
 import { createServer } from 'node:net';
 import { dirname, join } from 'node:path';
 import type { TestContext } from 'node:test';
-import { fourLetterWord } from '../harness/four-letter-words.ts';
-import { runMeerkat, runMeerkatOk } from '../harness/meerkat.ts';
-import { temporaryDirectory } from '../harness/paths.ts';
-import { freePort, listenOnLoopback } from '../harness/ports.ts';
 import { startAdminEnsemble } from './admin/admin-servers.ts';
 import { withoutDefaultPorts } from './admin/service-machine.ts';
 import { asSuperuser, superuserKey } from './admin/superuser.ts';
+import { fourLetterWord } from './four-letter-words.ts';
+import { runMeerkat, runMeerkatOk } from './meerkat.ts';
+import { temporaryDirectory } from './paths.ts';
+import { freePort, listenOnLoopback } from './ports.ts';
 import { RecordingProxy } from './recording-proxy.ts';
 
 /** A command line, and whether it reads, changes the ensemble, or also needs its folder. */

@@ -5,7 +5,7 @@ import {
   readGetDataResponse,
 } from '@meerkat/protocol';
 import { operations as op } from '@meerkat/simulator';
-import { fourLetterWord } from '../harness/four-letter-words.ts';
+import { fourLetterWord } from './four-letter-words.ts';
 import { WireClient } from './wire-client.ts';
 
 /** Gives sessions with `auth digest super:test` all permissions. */

@@ -1,4 +1,4 @@
-// Builds the static files of the web console and prints their compressed sizes. Run after tsc.
+// Builds the static files of the web console and prints their compressed sizes.
 import { readFileSync } from 'node:fs';
 import { basename, join } from 'node:path';
 import { fileURLToPath } from 'node:url';

@@ -1,5 +1,5 @@
-// Builds the static files of the playground. Run after tsc. They go into the package of the
-// console, which is published and installed with every server.
+// Builds the static files of the playground. They go into the package of the console,
+// which is published and installed with every server.
 import { join } from 'node:path';
 import { parseArgs } from 'node:util';
 import { build } from 'esbuild';

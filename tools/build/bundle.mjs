@@ -1,13 +1,13 @@
-// Writes the command as a clone runs it and as it is shipped. The files have the layout of
-// installed packages, so that threads, pages and libraries are found as in any installation. Each
-// entry point is a bundle, because Node loads hundreds of modules slowly. Run after tsc and the
-// build of the console.
+// Writes the command as it is shipped. The files have the layout of installed packages, so that
+// threads, pages and libraries are found as in any installation. Each entry point is a bundle,
+// because Node loads hundreds of modules slowly. Run after the builds of the pages.
 import { basename, dirname, join } from 'node:path';
 import { build } from 'esbuild';
 import { manifestOf } from '../release/staging.mjs';
 import { copiesOf, replaceFiles } from '../shared/built-files.mjs';
-import { commandModules, root } from '../shared/set-up.mjs';
+import { root } from '../shared/set-up.mjs';
 import { keepConstants } from './keep-constants.mjs';
+import { commandModules } from './parts.ts';
 
 /** @typedef {import('../shared/built-files.mjs').BuiltFile} BuiltFile */
 /** @typedef {import('esbuild').BuildOptions} BuildOptions */
@@ -45,8 +45,8 @@ const named = { ...split, keepNames: true };
  */
 const forbiddenModules = {
   published:
-    /^node_modules\/(fastify|typebox)\/|^packages\/client\/|^packages\/server\/dist\/admin\/.*routes\.js$/,
-  'admin/admin-worker': /^packages\/server\/dist\/admin\/(.*\/)?answers\.js$/,
+    /^node_modules\/(fastify|typebox)\/|^packages\/client\/|^packages\/server\/src\/admin\/.*routes\.ts$/,
+  'admin/admin-worker': /^packages\/server\/src\/admin\/(.*\/)?answers\.ts$/,
 };
 
 const files = await Promise.all([
@@ -57,7 +57,6 @@ const files = await Promise.all([
   }),
   bundleServer(),
   bundle('server', ['threads/tls/tls-worker', 'threads/placement/plain-worker'], {
-    entryNames: 'dist/bundle/[name]',
     external: optionalPackages,
   }),
   bundle(
@@ -79,21 +78,35 @@ replaceFiles(commandModules, [
   ...['static', 'playground'].flatMap((page) =>
     copiesOf(join(sourceOf('console'), 'dist', page), join(targetOf('console'), 'dist', page)),
   ),
-  ...['cli', 'console', 'security'].map((name) => manifest(name)),
-  manifest('server', { exports: { './run-server': './dist/bundle/run-server.js' } }),
+  ...['console', 'security'].map((name) => manifest(name)),
+  manifest('cli', { imports: threadsOfServer() }),
+  manifest('server', {
+    exports: { './run-server': './dist/bundle/run-server.js', './dist/*': './dist/*' },
+  }),
 ]);
 
 /**
- * Bundles compiled modules of a package. By default, each bundle has the path of its module.
+ * The server finds the programs of its threads through `imports` in the nearest package.json. The
+ * bundle of the command line contains a server too, which `meerkat init` starts.
+ */
+function threadsOfServer() {
+  const imports = JSON.stringify(manifestOf(sourceOf('server')).imports);
+  const inServer = imports.replace(/"\.\/src\/([^"]+)\.ts"/g, '"@meerkat/server/dist/$1.js"');
+  return /** @type {object} */ (JSON.parse(inServer));
+}
+
+/**
+ * Bundles modules of a package. By default, `src/a/b.ts` becomes `dist/a/b.js`.
  * @param {string} name a folder in `packages`
- * @param {readonly string[]} entries paths in its `dist`, without `.js`
+ * @param {readonly string[]} entries paths in its `src`, without `.ts`
  * @param {BuildOptions} options
  */
 async function bundle(name, entries, options) {
   const { outputFiles, metafile } = await build({
     ...common,
-    entryPoints: entries.map((entry) => join(sourceOf(name), 'dist', `${entry}.js`)),
-    outbase: sourceOf(name),
+    entryPoints: entries.map((entry) => join(sourceOf(name), 'src', `${entry}.ts`)),
+    entryNames: 'dist/[dir]/[name]',
+    outbase: join(sourceOf(name), 'src'),
     outdir: targetOf(name),
     bundle: true,
     format: 'esm',
@@ -169,14 +182,15 @@ async function bundleLibrary(name) {
 }
 
 /**
- * The part of a package.json that is read at run time.
+ * The part of a package.json that is read at run time, with bundles in place of the sources.
  * @param {string} folder in `packages`
  * @param {object} [changes]
  * @returns {BuiltFile}
  */
 function manifest(folder, changes) {
   const { name, version, type, exports, imports } = manifestOf(sourceOf(folder));
-  const contents = JSON.stringify({ name, version, type, exports, imports, ...changes });
+  const fields = JSON.stringify({ name, version, type, exports, imports, ...changes });
+  const contents = fields.replace(/"\.\/src\/([^"]+)\.ts"/g, '"./dist/$1.js"');
   return { path: join(targetOf(folder), 'package.json'), contents };
 }
 

@@ -1,5 +1,6 @@
-// npm's script `prepare`. Builds the package `meerkat` when npm packs this folder, as it does for
-// an installation from a git address. npm also runs the script after `npm ci` and for a link.
+// npm's scripts `prepare` and `postpack`. When npm packs this folder, as it does for an
+// installation from a git address, the package `meerkat` gets its bundles. After `npm ci`, for a
+// link to the clone and after `npm pack`, the entry points of the package lead to the sources.
 import {
   cpSync,
   existsSync,
@@ -10,7 +11,7 @@ import {
   writeFileSync,
 } from 'node:fs';
 import { join } from 'node:path';
-import { installWhenNeeded, root } from '../shared/set-up.mjs';
+import { installWhenNeeded, linkLibraries, packageFolder, root } from '../shared/set-up.mjs';
 
 /** npm passes its options on. These describe the user's installation, not those of the build. */
 const foreignOptions =
@@ -18,11 +19,15 @@ const foreignOptions =
 
 const { env } = process;
 
-if (isRoot(env.npm_package_resolved)) {
+if (env.npm_lifecycle_event === 'prepare' && isRoot(env.npm_package_resolved)) {
   if (env.npm_config_global === 'true' || env.npm_config_location === 'global') removeGlobalLink();
   for (const name of Object.keys(env)) if (foreignOptions.test(name)) delete env[name];
+  // `npm ci` runs this script again, which would then build the package a second time.
+  delete env.npm_package_resolved;
   installWhenNeeded();
-  await buildPackage(join(root, '.build', 'package'));
+  await buildPackage(packageFolder);
+} else {
+  linkLibraries();
 }
 
 /** @param {string | undefined} path */

@@ -1,19 +1,32 @@
 // `npm run check`: all static checks.
 import { spawnSync } from 'node:child_process';
 import { readFileSync } from 'node:fs';
-import { tmpdir } from 'node:os';
+import { availableParallelism, tmpdir } from 'node:os';
 import { dirname, join, sep } from 'node:path';
 import { fileURLToPath } from 'node:url';
-import { installWhenNeeded, root, runTool, runToolQuietly } from '../shared/set-up.mjs';
+import { installWhenNeeded, root, runToolQuietly } from '../shared/set-up.mjs';
 import { repositoryFiles } from './source-files.mjs';
 import { checkSourceStyle } from './source-style.mjs';
 import { checkTestOnlySource } from './test-only-source.mjs';
+
+/**
+ * The threads of each checker of types. Each thread computes the shared types again, and at least
+ * four checks run at once, so more threads than its share of the cores would only add work.
+ */
+const threads = `${Math.ceil(availableParallelism() / 4)}`;
+
+/**
+ * The checkers of types are written in Go. They free little, so they collect garbage less often.
+ */
+const goSettings = { GOMAXPROCS: threads, GOGC: '400' };
 
 /**
  * The checks by their titles. Each returns 0 if it passes. They run at the same time.
  * @type {Record<string, () => number | Promise<number>>}
  */
 const checks = {
+  'Lint with types (oxlint)': () =>
+    runToolQuietly('oxlint', ['--type-aware', '--deny-warnings'], goSettings),
   'Import boundaries (dependency-cruiser)': () =>
     runToolQuietly('depcruise', [
       'packages',
@@ -22,17 +35,24 @@ const checks = {
       '--config',
       '.dependency-cruiser.cjs',
     ]),
-  'Lint with types (oxlint)': () => runToolQuietly('oxlint', ['--type-aware', '--deny-warnings']),
-  'Lint (biome)': () =>
-    runToolQuietly('biome', ['lint', '--diagnostic-level=warn', '--error-on-warnings', '.']),
-  'Format (npm run format)': () => runToolQuietly('biome', ['format', '.']),
+  'Lint and format (biome; npm run format)': () =>
+    runToolQuietly('biome', [
+      'check',
+      '--assist-enabled=false',
+      '--diagnostic-level=warn',
+      '--error-on-warnings',
+      '.',
+    ]),
+  'Types for Node.js (tsc)': () => checkTypes('tsconfig.source.json'),
+  'Types of the engine, without Node.js (tsc)': () => checkTypes('packages/engine'),
+  'Types of the web pages (tsc)': () => checkTypes('packages/playground'),
   'Style of comments, pages and tests': checkSourceStyle,
   'Source that only tests use': checkTestOnlySource,
   'Paths and addresses of this machine': findTracesOfThisMachine,
 };
 
 /**
- * Runs all checks, and prints a line for each. They need the output of the compiler.
+ * Runs all checks, and prints a line for each.
  * @returns {Promise<boolean>} whether all passed
  */
 export async function check() {
@@ -45,6 +65,11 @@ export async function check() {
   const hasPassed = (await Promise.all(results)).every(Boolean);
   console.log(hasPassed ? 'All checks passed.' : 'A check has failed.');
   return hasPassed;
+}
+
+/** @param {string} project a tsconfig file, or its folder */
+function checkTypes(project) {
+  return runToolQuietly('tsc', ['--project', project, '--checkers', threads], goSettings);
 }
 
 /**
@@ -88,5 +113,5 @@ function tracesOfThisMachine() {
 
 if (process.argv[1] === fileURLToPath(import.meta.url)) {
   installWhenNeeded();
-  process.exitCode = runTool('tsc', ['-b']) === 0 && (await check()) ? 0 : 1;
+  process.exitCode = (await check()) ? 0 : 1;
 }

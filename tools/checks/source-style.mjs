@@ -33,6 +33,7 @@ export function checkSourceStyle() {
  * - Comment lines have at most 100 columns: the formatter wraps code only.
  * - A doc comment documents the declaration behind it, not another comment.
  * - The name of a test is a sentence: four words at least.
+ * - The tests of a package share a process, so `after` is the only hook at the top level of a file.
  * @param {string} path
  * @param {string} text
  * @returns {StyleError[]}
@@ -56,6 +57,10 @@ export function findStyleErrors(path, text) {
   for (const { index, 2: name = '' } of text.matchAll(testNames)) {
     if (name.split(/\s+/).length >= minWordsOfTestName) continue;
     addAt(index, `test name "${name}" is not a sentence of ${minWordsOfTestName} words or more`);
+  }
+  if (!path.startsWith('packages/')) return errors;
+  for (const { index } of text.matchAll(/^(test\.)?(before|beforeEach|afterEach)\(/gm)) {
+    addAt(index, 'hook would apply to all files of the package; move it into a describe');
   }
   return errors;
 }

@@ -2,9 +2,10 @@
 import { existsSync, mkdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { fileURLToPath } from 'node:url';
+import { buildWhenNeeded } from '../build/parts.ts';
 import { repositoryFiles } from '../checks/source-files.mjs';
 import { contentHash } from '../shared/built-files.mjs';
-import { buildCommandWhenNeeded, root } from '../shared/set-up.mjs';
+import { installWhenNeeded, root } from '../shared/set-up.mjs';
 
 /**
  * The kinds of artifacts. Each function fills an empty folder with the files to publish. The
@@ -37,7 +38,8 @@ export async function buildArtifacts(kind) {
   if ([folder, stamp].every(existsSync) && readFileSync(stamp, 'utf8') === sources) return folder;
   for (const path of [stamp, folder]) rmSync(path, { recursive: true, force: true });
   mkdirSync(folder, { recursive: true });
-  buildCommandWhenNeeded();
+  installWhenNeeded();
+  buildWhenNeeded('command');
   await build(folder);
   if (sources !== undefined) writeFileSync(stamp, sources);
   return folder;

@@ -58,7 +58,7 @@ function installTools() {
 }
 
 function testInstallations() {
-  const args = [join(root, 'tools/tests/test.mjs'), 'tests/release/'];
+  const args = [join(root, 'tools/tests/test.ts'), 'tests/release/'];
   execFileSync(process.execPath, args, { stdio: 'inherit' });
 }
 

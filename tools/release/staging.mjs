@@ -3,8 +3,9 @@ import { execFile } from 'node:child_process';
 import { mkdirSync, readFileSync, rmSync } from 'node:fs';
 import { basename, join } from 'node:path';
 import { promisify } from 'node:util';
+import { buildWhenNeeded, commandModules } from '../build/parts.ts';
 import { copiesOf, replaceFiles } from '../shared/built-files.mjs';
-import { buildPlaygroundWhenNeeded, commandModules, root } from '../shared/set-up.mjs';
+import { root } from '../shared/set-up.mjs';
 
 /**
  * @typedef {object} Manifest
@@ -59,7 +60,7 @@ export function stagingFolder(path) {
  * @param {string} [keptMap] the name of a source map that is copied too
  */
 export function copyCommand(modules, keptMap) {
-  buildPlaygroundWhenNeeded();
+  buildWhenNeeded('command');
   const files = copiesOf(commandModules, modules)
     .filter(({ path }) => !path.endsWith('.map') || basename(path) === keptMap)
     .map(({ path, contents }) => ({

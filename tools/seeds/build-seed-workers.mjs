@@ -1,8 +1,8 @@
 // Builds the workers of the seed player. Deliberate faults are in workers of their own.
 import { join } from 'node:path';
 import { build } from 'esbuild';
-import { experiments } from '#packages/playground/dist/seeds/lab.js';
-import { workerNameOf } from '#packages/playground/dist/seeds/seed-run.js';
+import { experiments } from '#packages/playground/src/seeds/lab.ts';
+import { workerNameOf } from '#packages/playground/src/seeds/seed-run.ts';
 import { pageOptions } from '../build/static-files.mjs';
 import { root } from '../shared/set-up.mjs';
 import { faultsPlugin } from './faults-plugin.mjs';
@@ -28,11 +28,11 @@ export async function buildSeedWorkers(outdir, extra) {
 
 /** @param {readonly Variant[]} variants */
 function entriesOf(variants) {
-  const folder = join(root, 'packages', 'playground', 'dist', 'seeds', 'runner');
+  const folder = join(root, 'packages', 'playground', 'src', 'seeds', 'runner');
   return Object.fromEntries(
     variants.map((variant) => [
       workerNameOf(variant),
-      join(folder, variant.recipe === undefined ? 'ensemble-worker.js' : 'recipe-worker.js'),
+      join(folder, variant.recipe === undefined ? 'ensemble-worker.ts' : 'recipe-worker.ts'),
     ]),
   );
 }

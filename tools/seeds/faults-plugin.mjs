@@ -1,11 +1,11 @@
 // Puts several deliberate faults into the bundle of one worker. Each affected module is bundled in
 // its original and its faulty versions, and the name of the worker selects one. So the engine needs
 // no switches, and a fault adds a few kilobytes instead of another bundle.
-import { readFileSync, realpathSync } from 'node:fs';
-import { basename, join } from 'node:path';
-import { mutants } from '#packages/simulator/dist/mutants/mutants.js';
-import { compiledPathOf, mutate } from '#packages/simulator/dist/mutants/mutation.js';
-import { root } from '../shared/set-up.mjs';
+import { readFileSync } from 'node:fs';
+import { basename } from 'node:path';
+import { fileURLToPath } from 'node:url';
+import { mutants } from '#packages/simulator/src/mutants/mutants.ts';
+import { faultySourceOf, sourceUrlOf } from '#packages/simulator/src/mutants/mutation.ts';
 
 /**
  * @param {readonly string[]} names of the faults. A worker with another name fails to start
@@ -14,10 +14,7 @@ import { root } from '../shared/set-up.mjs';
 export function faultsPlugin(names) {
   const faults = mutants
     .filter(({ name }) => names.includes(name))
-    .map((mutant) => ({
-      ...mutant,
-      path: realpathSync(join(root, 'packages', compiledPathOf(mutant))),
-    }));
+    .map((mutant) => ({ ...mutant, path: fileURLToPath(sourceUrlOf(mutant)) }));
   const known = JSON.stringify(faults.map(({ name }) => name));
   const filter = new RegExp(faults.map(({ path }) => `${basename(path)}$`).join('|'));
   return {
@@ -29,9 +26,9 @@ export function faultsPlugin(names) {
       build.onLoad({ filter }, ({ path, suffix }) => {
         const own = faults.filter((fault) => fault.path === path);
         if (own.length === 0 || suffix === '?original') return null;
-        const source = readFileSync(path, 'utf8');
         const fault = own.find(({ name }) => suffix === `?${name}`);
-        return { contents: fault ? mutate(source, fault) : selector(basename(path), source, own) };
+        const contents = fault ? faultySourceOf(fault) : selector(path, own);
+        return { contents, loader: 'ts' };
       });
     },
   };
@@ -39,11 +36,12 @@ export function faultsPlugin(names) {
 
 /**
  * Returns a module with the exports of the selected version of a module.
- * @param {string} file
- * @param {string} source as the compiler writes it
+ * @param {string} path
  * @param {readonly { name: string }[]} faults
  */
-function selector(file, source, faults) {
+function selector(path, faults) {
+  const file = basename(path);
+  const source = readFileSync(path, 'utf8');
   const exported = source.match(/(?<=^export (?:async )?(?:class|const|function\*?) )\w+/gm) ?? [];
   const choices = faults.map(({ name }, index) => `self.name === '${name}' ? faulty${index} : `);
   return [

@@ -1,5 +1,5 @@
 // `npm run simulate -- --seed N --open`: runs a seed in Node, then opens it in the seed player,
-// which runs it again and compares the hashes. Run after tsc.
+// which runs it again and compares the hashes.
 import { spawn, spawnSync } from 'node:child_process';
 import { mkdtempSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
@@ -7,11 +7,11 @@ import { join } from 'node:path';
 import { createInterface } from 'node:readline';
 import { pathToFileURL } from 'node:url';
 import { parseArgs } from 'node:util';
-import { runPlayground } from '#packages/cli/dist/commands/playground/run-playground.js';
-import { isSeedOptions } from '#packages/playground/dist/seeds/checks.js';
-import { seedLimits } from '#packages/playground/dist/seeds/limits.js';
-import { encodeSeedLink } from '#packages/playground/dist/seeds/seed-link.js';
-import { simulateOptions } from '#packages/simulator/dist/simulate-options.js';
+import { runPlayground } from '#packages/cli/src/commands/playground/run-playground.ts';
+import { isSeedOptions } from '#packages/playground/src/seeds/checks.ts';
+import { seedLimits } from '#packages/playground/src/seeds/limits.ts';
+import { encodeSeedLink } from '#packages/playground/src/seeds/seed-link.ts';
+import { simulateOptions } from '#packages/simulator/src/simulate-options.ts';
 import { root } from '../shared/set-up.mjs';
 
 process.exitCode = await openSeed(process.argv.slice(2).filter((arg) => arg !== '--open'));
@@ -63,7 +63,7 @@ async function openSeed(args) {
  * @param {string[]} args
  */
 async function simulate(args) {
-  const main = join(root, 'packages', 'simulator', 'dist', 'simulate.js');
+  const main = join(root, 'packages', 'simulator', 'src', 'simulate.ts');
   const child = spawn(process.execPath, [main, ...args], { stdio: ['ignore', 'pipe', 'inherit'] });
   /** @type {{ hash?: string | undefined, recipe?: string | undefined }} */
   const found = {};

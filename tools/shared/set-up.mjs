@@ -1,53 +1,52 @@
-// Installs the dependencies and compiles the sources. Imports only Node modules, because it runs
-// before the installation.
+// Installs the dependencies, and runs the tools among them. Imports only Node modules, because it
+// runs before the installation.
 import { spawn, spawnSync } from 'node:child_process';
-import {
-  existsSync,
-  mkdirSync,
-  readdirSync,
-  readFileSync,
-  rmSync,
-  utimesSync,
-  writeFileSync,
-} from 'node:fs';
+import { existsSync, readFileSync, statSync } from 'node:fs';
 import { dirname, join } from 'node:path';
 import { fileURLToPath } from 'node:url';
-import { contentHash, copiesOf, filesBelow, replaceFiles } from './built-files.mjs';
+import { replaceFiles } from './built-files.mjs';
 
 /** The repository's top folder. */
 export const root = dirname(dirname(dirname(fileURLToPath(import.meta.url))));
 
-/** The files of the command. A clone runs them, and a release copies them. */
-export const commandModules = join(root, '.build', 'command', 'node_modules');
-
-const pages = join(root, 'packages', 'console', 'dist');
-const shippedPlayground = join(commandModules, '@meerkat', 'console', 'dist', 'playground');
+/** Node.js keeps each module here without its types, and uses that copy while the text is equal. */
+export const compileCache = join(root, '.build', 'compile-cache');
 
 /**
- * A part of the build. Its stamp holds the hash of the sources that it was built from.
- * @typedef {{ stamp: string, unused: readonly string[], outputs: readonly string[] }} Part `unused`
- * names the packages that it is not built from
+ * Only the owner writes into the clone: files of another user, such as root, would block builds.
  */
+export const ownsClone = process.getuid === undefined || process.getuid() === statSync(root).uid;
 
-/** @type {Part} */
-const commandPart = {
-  stamp: join(root, '.build', 'command-sources'),
-  unused: ['playground', 'simulator'],
-  outputs: [
-    join(root, 'packages', 'cli', 'dist', 'main.js'),
-    join(pages, 'static', 'index.html'),
-    join(commandModules, '@meerkat', 'cli', 'bin', 'meerkat.js'),
-  ],
-};
+/** The folder that `exports` in package.json names. A packed `meerkat` has its bundles here. */
+export const packageFolder = join(root, '.build', 'package');
 
-/** @type {Part} */
-const playgroundPart = {
-  stamp: join(root, '.build', 'playground-sources'),
-  unused: ['cli', 'server', 'testing'],
-  outputs: [join(pages, 'playground', 'index.html'), join(shippedPlayground, 'index.html')],
+/** The sources of each entry point of the package `meerkat`, by its path in `packageFolder`. */
+const entryPoints = {
+  index: '@meerkat/server/published-types',
+  'client/index': '@meerkat/client',
+  'client/browser': '@meerkat/client/browser',
+  'client/opentelemetry': '@meerkat/client/opentelemetry',
+  'client/recipes': '@meerkat/client/recipes',
+  'server/index': '@meerkat/server/published',
+  'testing/index': '@meerkat/testing',
 };
 
 const onWindows = process.platform === 'win32';
+
+/**
+ * Lets programs in the clone import `meerkat/client` and the other entry points, with their types.
+ * The files only re-export the sources, so an edit needs no build.
+ */
+export function linkLibraries() {
+  const files = Object.entries(entryPoints).flatMap(([name, sources]) =>
+    // Bundlers take the client from its .mjs file, by the condition `module`.
+    ['.js', '.mjs', '.d.ts'].map((extension) => ({
+      path: join(packageFolder, name + extension),
+      contents: `export * from '${sources}';\n`,
+    })),
+  );
+  replaceFiles(packageFolder, files);
+}
 
 /**
  * Runs `npm ci` unless node_modules is up to date with the lock file.
@@ -55,6 +54,8 @@ const onWindows = process.platform === 'win32';
  * @throws when npm fails
  */
 export function installWhenNeeded(folder = root) {
+  // npm's script `prepare` does the same, but not with --ignore-scripts or after a `git pull`.
+  if (folder === root) linkLibraries();
   if (isInstalled(folder)) return;
   console.error('Installing dependencies (npm ci) ...');
   const npm = process.env.npm_execpath;
@@ -63,110 +64,6 @@ export function installWhenNeeded(folder = root) {
     ? runToEnd(process.execPath, [npm, ...args], false, folder)
     : runToEnd('npm', args, onWindows, folder);
   if (status !== 0) throw new Error(`Cannot install: npm ci ended with ${status}`);
-}
-
-/**
- * Compiles all sources and tests. If a source has changed, builds the command and the playground.
- * @throws when a step fails
- */
-export function buildAll() {
-  buildPlaygroundWhenNeeded();
-  compile();
-  linkLibraries();
-}
-
-/** Lets programs in the clone import the client and the test kit, as after an installation. */
-export function linkLibraries() {
-  const folder = join(root, '.build', 'package');
-  const subpaths = ['recipes', 'opentelemetry', 'browser'].map((name) => `client/${name}`);
-  const files = ['client/index', ...subpaths, 'testing/index'].map((name) => ({
-    path: join(folder, `${name}.js`),
-    contents: `export * from '@meerkat/${name.replace('/index', '')}';\n`,
-  }));
-  replaceFiles(folder, files);
-}
-
-/**
- * Builds the command with the console, if a source has changed.
- * @throws when a step fails
- */
-export function buildCommandWhenNeeded() {
-  buildPart(commandPart, () => {
-    console.error('Building the command ...');
-    makeCompilerReadSources(packagesOf(commandPart));
-    compile('packages/cli');
-    runBuildScript('build-console.mjs');
-    runBuildScript('bundle.mjs');
-  });
-}
-
-/**
- * Builds the command and the playground, if a source has changed.
- * @throws when a step fails
- */
-export function buildPlaygroundWhenNeeded() {
-  buildCommandWhenNeeded();
-  buildPart(playgroundPart, () => {
-    console.error('Building the playground ...');
-    makeCompilerReadSources(commandPart.unused);
-    compile('packages/playground');
-    runBuildScript('build-playground.mjs');
-    replaceFiles(shippedPlayground, copiesOf(join(pages, 'playground'), shippedPlayground));
-  });
-}
-
-/** Whether the playground was built from the present sources. */
-export function isPlaygroundBuilt() {
-  return isBuilt(playgroundPart, sourcesHash(playgroundPart));
-}
-
-/**
- * @param {Part} part
- * @param {() => void} build
- */
-function buildPart(part, build) {
-  const sources = sourcesHash(part);
-  if (isBuilt(part, sources)) return;
-  rmSync(part.stamp, { force: true });
-  build();
-  mkdirSync(dirname(part.stamp), { recursive: true });
-  writeFileSync(part.stamp, sources);
-}
-
-/**
- * @param {Part} part
- * @param {string} sources their hash
- */
-function isBuilt({ stamp, outputs }, sources) {
-  return outputs.every(existsSync) && readStamp(stamp) === sources;
-}
-
-/**
- * `tsc -b` skips a project whose sources are older than its last build, such as a file that was
- * restored from a copy. When its records are older than all sources, it compares the contents.
- * @param {readonly string[]} names of packages
- */
-function makeCompilerReadSources(names) {
-  for (const name of names) {
-    const record = join(root, 'packages', name, 'dist', '.src.tsbuildinfo');
-    if (existsSync(record)) utimesSync(record, 1, 1);
-  }
-}
-
-/**
- * Compiles projects and those that they reference.
- * @param {string[]} projects by default all
- * @throws when the compiler reports an error
- */
-export function compile(...projects) {
-  const status = runTool('tsc', ['-b', ...projects]);
-  if (status !== 0) throw new Error(`Cannot build: tsc ended with ${status}`);
-}
-
-/** @param {string} name a file in `tools` */
-function runBuildScript(name) {
-  const status = runToEnd(process.execPath, [join(root, 'tools/build', name)]);
-  if (status !== 0) throw new Error(`Cannot build: tools/build/${name} ended with ${status}`);
 }
 
 /**
@@ -183,13 +80,15 @@ export function runTool(name, args) {
  * Runs an installed development tool beside others.
  * @param {string} name the command as in node_modules/.bin
  * @param {readonly string[]} args
+ * @param {NodeJS.ProcessEnv} [variables] additional ones
  * @returns {Promise<number>} its exit status. Its output is printed only if it fails
  */
-export function runToolQuietly(name, args) {
+export function runToolQuietly(name, args, variables = {}) {
+  const options = { cwd: root, env: { ...process.env, ...variables } };
   const command = join(root, 'node_modules', '.bin', name);
   const child = onWindows
-    ? spawn([command, ...args].map(quoted).join(' '), { cwd: root, shell: true })
-    : spawn(command, args, { cwd: root });
+    ? spawn([command, ...args].map(quoted).join(' '), { ...options, shell: true })
+    : spawn(command, args, options);
   let output = '';
   for (const stream of [child.stdout, child.stderr]) {
     stream.setEncoding('utf8').on('data', (text) => (output += text));
@@ -252,30 +151,4 @@ function lockedPackages(file) {
     JSON.parse(readFileSync(file, 'utf8'))
   );
   return lock.packages;
-}
-
-/** @param {string} file */
-function readStamp(file) {
-  return existsSync(file) ? readFileSync(file, 'utf8') : '';
-}
-
-/** @param {Part} part */
-function packagesOf({ unused }) {
-  const entries = readdirSync(join(root, 'packages'), { withFileTypes: true });
-  return entries.flatMap((entry) =>
-    entry.isDirectory() && !unused.includes(entry.name) ? entry.name : [],
-  );
-}
-
-/**
- * A hash of the sources of a part, and of the tools that build it.
- * @param {Part} part
- */
-function sourcesHash(part) {
-  const folders = ['tools', ...packagesOf(part).map((name) => join('packages', name))];
-  const skipped = /^\.|^(node_modules|dist|testdata)$|\.(test\.tsx?|md)$/;
-  return contentHash([
-    ...['package-lock.json', 'tsconfig.base.json'].map((file) => join(root, file)),
-    ...folders.flatMap((folder) => filesBelow(join(root, folder), skipped)),
-  ]);
 }

@@ -3,7 +3,8 @@ import { spawnSync } from 'node:child_process';
 import { cpSync, rmSync } from 'node:fs';
 import { join, relative } from 'node:path';
 import { parseArgs } from 'node:util';
-import { buildPlaygroundWhenNeeded, installWhenNeeded, root } from '../shared/set-up.mjs';
+import { buildWhenNeeded } from '../build/parts.ts';
+import { installWhenNeeded, root } from '../shared/set-up.mjs';
 import { writePages } from './pages.mjs';
 import { serveSite } from './serve-site.mjs';
 import { pagesFolder, siteFolder, toolsFolder } from './settings.mjs';
@@ -23,7 +24,7 @@ if (!/^\/([\w.-]+\/)*$/.test(base)) {
 
 installWhenNeeded();
 installWhenNeeded(toolsFolder);
-buildPlaygroundWhenNeeded();
+buildWhenNeeded('playground');
 for (const folder of [pagesFolder, siteFolder]) rmSync(folder, { recursive: true, force: true });
 await writePages();
 generate('typedoc/bin/typedoc', ['--out', join(pagesFolder, 'api')]);

@@ -103,7 +103,7 @@ export function soakAreas(seed, isRelease) {
     seeds: newSeeds(seed, isRelease),
     fuzz: folder('fuzz', 1, { FUZZ_SEED: `${seed}` }),
     porcupine: folder('porcupine', 1),
-    chaos: { program: ['tests/dist/chaos/chaos.js', '--minutes', '3', '--seed', `${seed}`] },
+    chaos: { program: ['tests/chaos/chaos.ts', '--minutes', '3', '--seed', `${seed}`] },
     ...Object.fromEntries(others.map(([name, area]) => [name, { ...area, isForRelease: true }])),
   };
 }
@@ -137,23 +137,15 @@ function releaseAreas(seed) {
     },
     'fixed-seeds': { parts: seriesFiles },
     model: folder('model', 1),
-    explore: { program: ['packages/simulator/dist/explorer/explore.js', '--soak'] },
+    explore: { program: ['packages/simulator/src/explorer/explore.ts', '--soak'] },
     mutants: {
       parts: ['series/mutants.', 'series/explorer-mutants.'],
       environment: { MUTANTS: 'all' },
       minutesMax: 180,
     },
-    branches: { program: ['packages/simulator/dist/branches/simulate-branches.js'] },
+    branches: { program: ['packages/simulator/src/branches/simulate-branches.ts'] },
     'chaos-of-three': {
-      program: [
-        'tests/dist/chaos/chaos.js',
-        '--members',
-        '3',
-        '--minutes',
-        '3',
-        '--seed',
-        `${seed}`,
-      ],
+      program: ['tests/chaos/chaos.ts', '--members', '3', '--minutes', '3', '--seed', `${seed}`],
     },
     speed: { program: ['bench/release/release.mjs'] },
   };

@@ -11,9 +11,9 @@ import {
 } from 'node:fs';
 import { join } from 'node:path';
 import { root } from '../shared/set-up.mjs';
-import { testsOf } from '../tests/results.mjs';
+import { testsOf } from '../tests/results.ts';
 
-/** @import { FileResult } from '../tests/run-tests.mjs' */
+/** @import { FileResult } from '../tests/results.ts' */
 
 /** @typedef {{ seed: number, isRelease: boolean, names: string[] }} Plan */
 

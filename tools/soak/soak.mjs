@@ -6,13 +6,13 @@ import { appendFileSync, closeSync, mkdirSync, openSync, writeFileSync } from 'n
 import { basename, delimiter, dirname, join, relative } from 'node:path';
 import { parseArgs } from 'node:util';
 import { installWhenNeeded, root } from '../shared/set-up.mjs';
-import { describeFile, summarize, testsOf } from '../tests/results.mjs';
-import { runTests } from '../tests/run-tests.mjs';
-import { buildFor, findTests } from '../tests/test-files.mjs';
+import { describeFile, summarize, testsOf } from '../tests/results.ts';
+import { runTests } from '../tests/run-tests.ts';
+import { buildFor, findTests } from '../tests/test-files.ts';
 import { soakAreas } from './soak-areas.mjs';
 import { SoakRun } from './soak-run.mjs';
 
-/** @import { FileResult } from '../tests/run-tests.mjs' */
+/** @import { FileResult } from '../tests/results.ts' */
 /** @import { Area } from './soak-areas.mjs' */
 /** @import { Plan } from './soak-run.mjs' */
 
@@ -175,7 +175,7 @@ async function runArea(name, { parts = [], concurrency = 1, program, node, ...ar
     run.add(name, result, performance.now() - lastMs);
     lastMs = performance.now();
   };
-  const tests = findTests(parts).filter(({ source }) => !run.hasPassed(name, source));
+  const tests = findTests(parts).filter((source) => !run.hasPassed(name, source));
   await runTests(tests, {
     concurrency,
     minutesMax: area.minutesMax,

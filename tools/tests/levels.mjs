@@ -83,7 +83,12 @@ export const slowFiles = [
     'start-server',
     'logging/log-output',
   ]),
-  ...filesIn('tests', ['fuzz/targets', 'fuzz/fuzzer/fuzzer', 'loss-acceptor', 'test-runner']),
+  ...filesIn('tests', [
+    'fuzz/targets',
+    'fuzz/fuzzer/fuzzer',
+    'cross-package/loss-acceptor',
+    'repository/test-runner',
+  ]),
 ];
 
 /** The files that run their seeds from a variable. */

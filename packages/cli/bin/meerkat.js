@@ -1,20 +1,26 @@
 #!/usr/bin/env node
-// Runs the files that are shipped: those of a clone (tools/build/bundle.mjs), or of an installation
-// from git (tools/build/prepare.mjs). Checked in as JavaScript so that npm can link it before the
-// first build.
+// Runs the sources in a clone, and the bundles in an installation from git
+// (tools/build/prepare.mjs). This file is JavaScript, because Node.js runs no TypeScript below
+// node_modules.
 import { existsSync } from 'node:fs';
+import { enableCompileCache } from 'node:module';
 
-const command = ['command', 'package']
-  .map((build) => `../../../.build/${build}/node_modules/@meerkat/cli/bin/meerkat.js`)
-  .map((path) => new URL(path, import.meta.url))
-  .find((url) => existsSync(url));
-if (command !== undefined) {
-  await import(command.href);
+const shipped = '../../../.build/package/node_modules/@meerkat/cli/bin/meerkat.js';
+
+if (existsSync(new URL('../src', import.meta.url))) {
+  // Enabled before the first TypeScript file, so that a warm start needs no parser of TypeScript.
+  const { compileCache, ownsClone } = await import('../../../tools/shared/set-up.mjs');
+  if (ownsClone) {
+    enableCompileCache(compileCache);
+    // Threads find the cache only through this variable.
+    process.env.NODE_COMPILE_CACHE ??= compileCache;
+  }
+  await import('../../../tools/start/run-sources.ts');
+} else if (existsSync(new URL(shipped, import.meta.url))) {
+  await import(shipped);
 } else {
   console.error(
-    existsSync(new URL('../src', import.meta.url))
-      ? 'Cannot start meerkat: packages/cli is not built. Run: npm run build'
-      : 'Cannot start meerkat: its installation did not build it. Install it again with npm, without --ignore-scripts',
+    'Cannot start meerkat: its installation did not build it. Install it again with npm, without --ignore-scripts',
   );
   process.exitCode = 1;
 }

@@ -4,8 +4,8 @@ import type { ExitCode } from './exit-codes.ts';
 /** A restore has replaced the files, or a late answer shows that the store has no backup. */
 export type ReloadCause = 'restored' | 'storeIsNew';
 
-/** A server that accepts clients. */
-export interface RunningServer {
+/** A server that accepts clients. `await using` closes the server at the end of its scope. */
+export interface RunningServer extends AsyncDisposable {
   /** The client port, or the secure one if it is the only one. For 0, the system chooses it. */
   readonly port: number;
   /** The port that accepts only TLS; null if there is none. */

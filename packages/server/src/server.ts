@@ -288,6 +288,10 @@ export class Server implements RunningServer {
     return this.#closed;
   }
 
+  [Symbol.asyncDispose](): Promise<void> {
+    return this.close();
+  }
+
   #stopServing(): Promise<void> {
     this.#stopped ??= new Promise<void>((resolve) => {
       this.#setUp(false);

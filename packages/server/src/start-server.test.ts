@@ -133,7 +133,7 @@ function run(args: readonly string[]): {
   end: (signal: NodeJS.Signals) => void;
   exit: Promise<number | null>;
 } {
-  const entry = new URL('./run-server.js', import.meta.url).href;
+  const entry = new URL('./run-server.ts', import.meta.url).href;
   const program = `const { runServer } = await import(${JSON.stringify(entry)}); process.exit(await runServer(process.argv.slice(1)));`;
   const child = spawn(process.execPath, ['--input-type=module', '-e', program, '--', ...args]);
   let output = '';

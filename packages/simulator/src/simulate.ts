@@ -5,7 +5,7 @@ import { withheldBy } from './allowances/withheld.ts';
 import { chosenSettings } from './ensemble/chosen-settings.ts';
 import { simulationOf } from './mutants/mutant.ts';
 import { mutantNamed } from './mutants/mutants.ts';
-import { MutationRun } from './mutants/mutation-run.ts';
+import { simulateWithFault } from './mutants/mutation-run.ts';
 import { factoryOf, scenarioOf } from './recipes/recipe-scenarios.ts';
 import type { SeedOutcome, SimulationOptions } from './series/seed-job.ts';
 import { runSeries, wholeNumber } from './series/seed-series.ts';
@@ -62,7 +62,7 @@ function runWithFault(name: string): number {
     if (typeof value === 'string') return `--${key}=${value}`;
     return value === true ? `--${key}` : [];
   });
-  return MutationRun.simulate(mutant, args);
+  return simulateWithFault(mutant, args);
 }
 
 function chosenSimulation(): SimulationOptions {

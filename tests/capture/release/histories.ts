@@ -5,9 +5,9 @@ import { existsSync, readdirSync, rmSync } from 'node:fs';
 import { join } from 'node:path';
 import type * as Engine from '@meerkat/engine';
 import type * as Server from '@meerkat/server';
-import { Ensemble } from '../../harness/ensemble.ts';
-import type { ServerProcess } from '../../harness/server-process.ts';
+import { Ensemble } from '../../support/ensemble.ts';
 import { logFiles } from '../../support/log-files.ts';
+import type { ServerProcess } from '../../support/server-process.ts';
 import {
   type Expected,
   readTree,
@@ -64,8 +64,8 @@ export async function automaticDecision(release: Release, folder: string): Promi
   await ensemble.kill();
   ensemble.members.forEach(keepStored);
   ensemble.member(2).wipe();
-  const { decideAutomatically } = (await release.load('engine/dist/index.js')) as typeof Engine;
-  const { NodeDisk } = (await release.load('server/dist/index.js')) as typeof Server;
+  const { decideAutomatically } = (await release.load('engine/src/index.ts')) as typeof Engine;
+  const { NodeDisk } = (await release.load('server/src/index.ts')) as typeof Server;
   decideAutomatically(new NodeDisk(), ensemble.member(1).dataDirectory);
   keepOnly(folder, '1', '2');
   return { tree };

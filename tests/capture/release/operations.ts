@@ -9,13 +9,12 @@ import { pipeline } from 'node:stream';
 import { setTimeout as delay } from 'node:timers/promises';
 import type * as Archive from '@meerkat/archive';
 import { keeperOperations as keeper, operations } from '@meerkat/simulator';
-import type * as Stores from '#packages/cli/dist/past/open-repository.js';
-import type * as Plans from '#packages/cli/dist/past/subtree/plan-folder.js';
-import { freePort } from '../../harness/ports.ts';
-import { RunningProgram } from '../../harness/running-program.ts';
-import { until } from '../../harness/until.ts';
+import type * as Stores from '#packages/cli/src/past/open-repository.ts';
+import type * as Plans from '#packages/cli/src/past/subtree/plan-folder.ts';
 import { adminKeys } from '../../support/admin/admin-servers.ts';
 import { backupKeys, untilStored } from '../../support/archive/supervised-backup.ts';
+import { freePort } from '../../support/ports.ts';
+import { RunningProgram } from '../../support/running-program.ts';
 import {
   auditConfig,
   type Expected,
@@ -25,6 +24,7 @@ import {
   workFolder,
   writeAudited,
 } from '../../support/stored-data.ts';
+import { until } from '../../support/until.ts';
 import { WireClient } from '../../support/wire-client.ts';
 import { keepOnly, outputsOf, type Release, writeAllKinds, writeChanges } from './release.ts';
 
@@ -116,8 +116,8 @@ async function writeStore(release: Release, folder: string): Promise<void> {
 /** A store in which the `set-up --restore` of member 2 has offered to begin the restore. */
 export async function restoreClaim(release: Release, folder: string): Promise<Expected> {
   await writeStore(release, folder);
-  const { RestoredLine } = (await release.load('archive/dist/index.js')) as typeof Archive;
-  const stores = (await release.load('cli/dist/past/open-repository.js')) as typeof Stores;
+  const { RestoredLine } = (await release.load('archive/src/index.ts')) as typeof Archive;
+  const stores = (await release.load('cli/src/past/open-repository.ts')) as typeof Stores;
   const line = await (await stores.openRepository(join(folder, 'store'))).currentLine();
   assert.ok(line);
   return { facts: await RestoredLine.claim(line, 2) };
@@ -139,8 +139,8 @@ export async function supervisedStore(release: Release, folder: string): Promise
   await untilStored(server, await server.zxid());
   await until('the server decides on pruning', () => existsSync(join(store, 'pruning.json')));
 
-  const archive = (await release.load('archive/dist/index.js')) as typeof Archive;
-  const stores = (await release.load('cli/dist/past/open-repository.js')) as typeof Stores;
+  const archive = (await release.load('archive/src/index.ts')) as typeof Archive;
+  const stores = (await release.load('cli/src/past/open-repository.ts')) as typeof Stores;
   const repository = await stores.openRepository(store);
   const { objects } = repository;
   const writers = await archive.listWriters(objects);
@@ -318,7 +318,7 @@ async function planFolderOf(
   parent: string,
   server: string,
 ): Promise<Plans.PlanFolder> {
-  const plans = (await release.load('cli/dist/past/subtree/plan-folder.js')) as typeof Plans;
+  const plans = (await release.load('cli/src/past/subtree/plan-folder.ts')) as typeof Plans;
   return new plans.PlanFolder({ journal: parent, server }, '/parts');
 }
 

@@ -2,13 +2,12 @@
 
 import { appendFileSync, cpSync, mkdirSync, rmSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
-import type * as Accounts from '#packages/cli/dist/folder/account-file.js';
-import type * as Changes from '#packages/cli/dist/folder/change-ensemble.js';
-import type * as Records from '#packages/cli/dist/folder/ensemble-record.js';
-import type * as Folders from '#packages/cli/dist/folder/init-folder.js';
-import { runProgramOk } from '../../harness/child-processes.ts';
-import { RunningProgram } from '../../harness/running-program.ts';
-import { until } from '../../harness/until.ts';
+import type * as Accounts from '#packages/cli/src/folder/account-file.ts';
+import type * as Changes from '#packages/cli/src/folder/change-ensemble.ts';
+import type * as Records from '#packages/cli/src/folder/ensemble-record.ts';
+import type * as Folders from '#packages/cli/src/folder/init-folder.ts';
+import { runProgramOk } from '../../support/child-processes.ts';
+import { RunningProgram } from '../../support/running-program.ts';
 import {
   addressWithPorts,
   type Expected,
@@ -17,6 +16,7 @@ import {
   tlsOfUser,
   workFolder,
 } from '../../support/stored-data.ts';
+import { until } from '../../support/until.ts';
 import { keepOnly, type Release } from './release.ts';
 import { installationOf, runInit } from './servers.ts';
 
@@ -63,7 +63,7 @@ export async function record(release: Release, folder: string): Promise<Expected
   await run(`rules block 10.0.3.0/24 --for 36500d ${admin}`);
   await until('a permit is granted', () => run(`member take-permit 2 ${admin}`).catch(() => false));
   const { rules } = JSON.parse(await run(`rules --json ${admin}`)) as { rules: unknown };
-  const records = (await release.load('cli/dist/folder/ensemble-record.js')) as typeof Records;
+  const records = (await release.load('cli/src/folder/ensemble-record.ts')) as typeof Records;
   const server = members[0]?.split(':', 2).join(':') ?? '';
   const options = { tls: tlsOfUser(cluster, 'admin') };
   const tree = await records.EnsembleRecord.use(server, options, async (stored) => {
@@ -81,8 +81,8 @@ export async function record(release: Release, folder: string): Promise<Expected
 
 /** Changes a folder as `member add` and `member remove` do. The commands need a fourth server. */
 async function recordFormerMember(release: Release, cluster: string): Promise<void> {
-  const { InitFolder } = (await release.load('cli/dist/folder/init-folder.js')) as typeof Folders;
-  const changes = (await release.load('cli/dist/folder/change-ensemble.js')) as typeof Changes;
+  const { InitFolder } = (await release.load('cli/src/folder/init-folder.ts')) as typeof Folders;
+  const changes = (await release.load('cli/src/folder/change-ensemble.ts')) as typeof Changes;
   const folder = new InitFolder(cluster);
   const manifest = await folder.readManifest();
   const added = changes.newMembers(folder, manifest, await addressWithPorts(4), 'the host');
@@ -109,7 +109,7 @@ export async function adoptedFolder({ command }: Release, folder: string): Promi
 
 /** The user of an adopted service. The command writes this file only beside a unit of systemd. */
 export async function serviceAccount(release: Release, folder: string): Promise<Expected> {
-  const accounts = (await release.load('cli/dist/folder/account-file.js')) as typeof Accounts;
+  const accounts = (await release.load('cli/src/folder/account-file.ts')) as typeof Accounts;
   const account = { user: 'kafka', group: 'streams' };
   writeFileSync(join(folder, accounts.accountName), accounts.formatAccount(account));
   return { facts: account };

@@ -3,8 +3,8 @@ import { join } from 'node:path';
 import { pathToFileURL } from 'node:url';
 import type * as Client from '@meerkat/client';
 import type * as Recipes from '@meerkat/client/recipes';
-import type { Command } from '../../harness/running-program.ts';
-import { type Config, ServerProcess } from '../../harness/server-process.ts';
+import type { Command } from '../../support/running-program.ts';
+import { type Config, ServerProcess } from '../../support/server-process.ts';
 import { clientOptions, outputOf, serverConfig } from '../../support/stored-data.ts';
 
 /** The programs of a release. */
@@ -20,16 +20,16 @@ export interface Release {
   start(folder: string, config?: Config): Promise<ServerProcess>;
 }
 
-/** Loads the programs of a built checkout. */
+/** Loads the programs of an installed checkout. */
 export async function loadRelease(checkout: string): Promise<Release> {
   const load = (file: string): Promise<unknown> =>
     import(pathToFileURL(join(checkout, 'packages', file)).href);
   const command: Command = [process.execPath, join(checkout, 'packages/cli/bin/meerkat.js')];
-  const client = (await load('client/dist/index.js')) as typeof Client;
+  const client = (await load('client/src/index.ts')) as typeof Client;
   return {
     command,
     client,
-    recipes: (await load('client/dist/recipes/index.js')) as typeof Recipes,
+    recipes: (await load('client/src/recipes/index.ts')) as typeof Recipes,
     load,
     connect: (server) => client.connect(server.connectString, clientOptions),
     start: (directory, config) =>

@@ -5,13 +5,12 @@ import { X509Certificate } from 'node:crypto';
 import { cpSync, existsSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import type { ZooKeeper } from '@meerkat/client';
-import type * as Install from '#packages/cli/dist/commands/set-up/installation.js';
-import type * as Members from '#packages/cli/dist/commands/set-up/member-directory.js';
-import { Ensemble } from '../../harness/ensemble.ts';
-import { freePort } from '../../harness/ports.ts';
-import { RunningProgram } from '../../harness/running-program.ts';
-import type { ServerProcess } from '../../harness/server-process.ts';
-import { until } from '../../harness/until.ts';
+import type * as Install from '#packages/cli/src/commands/set-up/installation.ts';
+import type * as Members from '#packages/cli/src/commands/set-up/member-directory.ts';
+import { Ensemble } from '../../support/ensemble.ts';
+import { freePort } from '../../support/ports.ts';
+import { RunningProgram } from '../../support/running-program.ts';
+import type { ServerProcess } from '../../support/server-process.ts';
 import {
   configKeys,
   type Expected,
@@ -22,6 +21,7 @@ import {
   tlsOfUser,
   workFolder,
 } from '../../support/stored-data.ts';
+import { until } from '../../support/until.ts';
 import { keepOnly, type Release, withPreload, writeAllKinds, writeChanges } from './release.ts';
 
 /** A data directory after `kill -9`, with `/snapshot` only in a snapshot and `/log` in a log. */
@@ -186,10 +186,10 @@ export async function installationOf(
   id: number,
 ): Promise<Install.Installation> {
   const { Installation } = (await release.load(
-    'cli/dist/commands/set-up/installation.js',
+    'cli/src/commands/set-up/installation.ts',
   )) as typeof Install;
   const directories = (await release.load(
-    'cli/dist/commands/set-up/member-directory.js',
+    'cli/src/commands/set-up/member-directory.ts',
   )) as typeof Members;
   return new Installation(home, directories.readMemberDirectory(join(cluster, `zk${id}`)));
 }

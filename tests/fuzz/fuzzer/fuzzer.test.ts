@@ -1,12 +1,12 @@
 import assert from 'node:assert/strict';
 import { readFileSync } from 'node:fs';
 import { test } from 'node:test';
-import { temporaryDirectory } from '../../harness/paths.ts';
+import { temporaryDirectory } from '../../support/paths.ts';
 import { type Finding, Fuzzer, type FuzzJob, type Reach } from './fuzzer.ts';
 import type { PlantedFault } from './instrument.ts';
 
 const job: FuzzJob = { target: 'election-notification', inputs: 1_000_000, seed: 1 };
-const file = 'election/notification.js';
+const file = 'election/notification.ts';
 
 async function run(
   faults: PlantedFault[],

@@ -4,7 +4,7 @@ import { mkdirSync, writeFileSync } from 'node:fs';
 import { dirname, join } from 'node:path';
 import { inspect } from 'node:util';
 import { Worker } from 'node:worker_threads';
-import { repositoryRoot, temporaryDirectory } from '../../harness/paths.ts';
+import { repositoryRoot, temporaryDirectory } from '../../support/paths.ts';
 import type { PlantedFault } from './instrument.ts';
 import { SharedProgress } from './shared-progress.ts';
 
@@ -60,8 +60,10 @@ export class Fuzzer {
    * @throws the error of a target that cannot be loaded
    */
   async run(job: FuzzJob): Promise<Reach | Finding> {
-    this.#worker ??= new Worker(new URL('worker.js', import.meta.url), {
+    this.#worker ??= new Worker(new URL('worker.ts', import.meta.url), {
       workerData: this.#options.faults ?? [],
+      // Each thread would warn that `stripTypeScriptTypes` is experimental.
+      execArgv: ['--disable-warning=ExperimentalWarning'],
       resourceLimits: { maxOldGenerationSizeMb: heapMegabytesMax },
       // A thread that is terminated does not remove its files.
       env: { ...process.env, TMPDIR: temporaryDirectory('fuzzer') },

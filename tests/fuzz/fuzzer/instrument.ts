@@ -1,9 +1,9 @@
 /** A module hook that makes the packages report their branches to coverage.ts. */
 import { createHash } from 'node:crypto';
-import { registerHooks } from 'node:module';
+import { registerHooks, stripTypeScriptTypes } from 'node:module';
 import { type AnyNode, parse } from 'acorn';
 
-/** A change to a compiled file, with which a test checks that the fuzzer finds faults. */
+/** A change to a source file, with which a test checks that the fuzzer finds faults. */
 export interface PlantedFault {
   /** The end of the file's path. */
   readonly file: string;
@@ -16,14 +16,15 @@ export function instrumentPackages(faults: readonly PlantedFault[]): void {
   registerHooks({
     load(url, context, next) {
       const loaded = next(url, context);
-      const path = /\/packages\/((?!simulator)[\w-]+\/dist\/.*)/.exec(url)?.[1];
-      if (path === undefined || loaded.format !== 'module') return loaded;
+      const path = /\/packages\/((?!simulator)[\w-]+\/src\/.*)/.exec(url)?.[1];
+      if (path === undefined || loaded.format !== 'module-typescript') return loaded;
       const source = Buffer.from(loaded.source as Uint8Array).toString();
-      return { ...loaded, source: changed(path, source, faults) };
+      return { ...loaded, format: 'module', source: changed(path, source, faults) };
     },
   });
 }
 
+/** Returns a module as JavaScript, with its faults and the calls that report its branches. */
 function changed(path: string, original: string, faults: readonly PlantedFault[]): string {
   let source = original;
   for (const { find, replace } of faults.filter(({ file }) => path.endsWith(file))) {
@@ -32,9 +33,10 @@ function changed(path: string, original: string, faults: readonly PlantedFault[]
   }
   // Numbers that come from the path do not depend on the order in which modules are loaded.
   const firstBranch = createHash('sha1').update(path).digest().readUIntBE(0, 3);
-  const coverage = JSON.stringify(new URL('coverage.js', import.meta.url));
+  const coverage = JSON.stringify(new URL('coverage.ts', import.meta.url));
   const header = `import { onBranch as $branch } from ${coverage};`;
-  return header + instrument(source, firstBranch);
+  // The parser reads only JavaScript. Types become spaces, so stack traces keep their lines.
+  return header + instrument(stripTypeScriptTypes(source), firstBranch);
 }
 
 /**

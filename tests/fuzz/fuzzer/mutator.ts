@@ -1,4 +1,4 @@
-import { SeededRandom } from '#packages/world/dist/ports/seeded-random.js';
+import { SeededRandom } from '#packages/world/src/ports/seeded-random.ts';
 
 /** Limit for the length of an input. */
 export const inputBytesMax = 16 * 1024;

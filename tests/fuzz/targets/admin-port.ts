@@ -2,8 +2,8 @@ import assert from 'node:assert/strict';
 import { writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { readConfigurationFile, silentLog, startServer } from '@meerkat/server';
-import { temporaryDirectory } from '../../harness/paths.ts';
 import { openRaw } from '../../support/admin/raw-connection.ts';
+import { temporaryDirectory } from '../../support/paths.ts';
 import type { Target } from '../target.ts';
 
 /** HTTP requests to the admin server. All inputs of a run go to one server. */

@@ -3,7 +3,7 @@ import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { parseSegment, SegmentBuilder, segmentReader, sliceSegment } from '@meerkat/archive';
 import { asZxid, JuteError } from '@meerkat/protocol';
-import { repositoryRoot } from '../../harness/paths.ts';
+import { repositoryRoot } from '../../support/paths.ts';
 import type { Target } from '../target.ts';
 
 /** A log object of a backup. The rest of an accepted segment is a valid segment too. */

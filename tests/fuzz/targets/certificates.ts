@@ -5,23 +5,23 @@ import { once } from 'node:events';
 import { readFileSync } from 'node:fs';
 import { type AddressInfo, createServer } from 'node:net';
 import { join } from 'node:path';
-import { Downloader } from '#packages/security/dist/tls/revocation/downloader.js';
-import { OcspQuery } from '#packages/security/dist/tls/revocation/ocsp.js';
-import { RevocationList } from '#packages/security/dist/tls/revocation/revocation-list.js';
-import { RevocationError } from '#packages/security/dist/tls/revocation/status.js';
+import { Downloader } from '#packages/security/src/tls/revocation/downloader.ts';
+import { OcspQuery } from '#packages/security/src/tls/revocation/ocsp.ts';
+import { RevocationList } from '#packages/security/src/tls/revocation/revocation-list.ts';
+import { RevocationError } from '#packages/security/src/tls/revocation/status.ts';
 import {
   readKeyStore,
   readTrustStore,
   StoreError,
-} from '#packages/security/dist/tls/stores/index.js';
+} from '#packages/security/src/tls/stores/index.ts';
 import {
   listAddressesOf,
   responderAddressesOf,
-} from '#packages/security/dist/tls/x509/certificate-fields.js';
-import { DerError, DerValue } from '#packages/security/dist/tls/x509/der.js';
-import { PeerCertificate } from '#packages/security/dist/tls/x509/peer-certificate.js';
-import { formatX500Name } from '#packages/security/dist/tls/x509/x500-name.js';
-import { repositoryRoot } from '../../harness/paths.ts';
+} from '#packages/security/src/tls/x509/certificate-fields.ts';
+import { DerError, DerValue } from '#packages/security/src/tls/x509/der.ts';
+import { PeerCertificate } from '#packages/security/src/tls/x509/peer-certificate.ts';
+import { formatX500Name } from '#packages/security/src/tls/x509/x500-name.ts';
+import { repositoryRoot } from '../../support/paths.ts';
 import type { Target } from '../target.ts';
 
 const authority = new X509Certificate(seed('ca.pem'));

@@ -3,15 +3,15 @@ import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { gunzipSync } from 'node:zlib';
 import { compress } from 'snappyjs';
-import { DiskError } from '#packages/engine/dist/base/ports.js';
-import { decompressBlock, SnappyError } from '#packages/server/dist/ports/snappy/snappy-block.js';
-import { repositoryRoot } from '../../harness/paths.ts';
+import { DiskError } from '#packages/engine/src/base/ports.ts';
+import { decompressBlock, SnappyError } from '#packages/server/src/ports/snappy/snappy-block.ts';
+import { repositoryRoot } from '../../support/paths.ts';
 import { InputFile } from '../input-file.ts';
 import type { Target } from '../target.ts';
 
 /** A compressed snapshot on a real disk: gzip if it begins like gzip, otherwise Snappy. */
 export async function compressedFile(): Promise<Target> {
-  const { openReadableFile } = await import('#packages/server/dist/ports/readable-files.js');
+  const { openReadableFile } = await import('#packages/server/src/ports/readable-files.ts');
   const folder = join(repositoryRoot, 'packages/engine/src/storage/testdata/java-3.8.0');
   const file = new InputFile('snapshot');
   const buffer = Buffer.alloc(64 * 1024);

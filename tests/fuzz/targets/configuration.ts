@@ -4,18 +4,18 @@ import {
   parseQuorumConfig,
   QuorumConfigError,
   quorumVerifierOf,
-} from '#packages/engine/dist/quorum/index.js';
-import { ConfigurationError } from '#packages/server/dist/configuration/settings/configuration-error.js';
-import { temporaryDirectory } from '../../harness/paths.ts';
+} from '#packages/engine/src/quorum/index.ts';
+import { ConfigurationError } from '#packages/server/src/configuration/settings/configuration-error.ts';
+import { temporaryDirectory } from '../../support/paths.ts';
 import { InputFile } from '../input-file.ts';
 import { joinParts, separator, splitParts } from '../inputs.ts';
 import type { Target } from '../target.ts';
 
 /** The parts are zoo.cfg, myid and the dynamic file. `@` in zoo.cfg stands for their directory. */
 export async function zooCfg(): Promise<Target> {
-  const { keyGroups } = await import('#packages/server/dist/configuration/key-table.js');
+  const { keyGroups } = await import('#packages/server/src/configuration/key-table.ts');
   const { readConfigurationFile } = await import(
-    '#packages/server/dist/configuration/read-configuration.js'
+    '#packages/server/src/configuration/read-configuration.ts'
   );
   const directory = temporaryDirectory('fuzz');
   const main = new InputFile('zoo.cfg', directory);

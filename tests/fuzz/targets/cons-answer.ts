@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
 import { isIP } from 'node:net';
-import { parseCons } from '#packages/server/dist/admin/sessions/cons-answer.js';
+import { parseCons } from '#packages/server/src/admin/sessions/cons-answer.ts';
 import type { Target } from '../target.ts';
 
 /** The answer of another member to `cons`. */

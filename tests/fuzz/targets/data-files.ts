@@ -7,20 +7,20 @@ import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { fileHeaderBytes, recordHeadBytes, StorageError } from '@meerkat/engine';
 import { OpCode } from '@meerkat/protocol';
-import { adler32 } from '#packages/engine/dist/base/checksums.js';
+import { adler32 } from '#packages/engine/src/base/checksums.ts';
 import {
   bodyBytesMin,
   recordEnd,
   zxidInBody,
-} from '#packages/engine/dist/storage/log/log-format.js';
+} from '#packages/engine/src/storage/log/log-format.ts';
 import {
   digestBytes,
   sealBytes,
   snapshotEnd,
-} from '#packages/engine/dist/storage/snapshot/snapshot-format.js';
-import { InProcessServer } from '#packages/world/dist/standalone/in-process-server.js';
-import { ScriptedClient } from '#packages/world/dist/standalone/scripted-client.js';
-import { repositoryRoot } from '../../harness/paths.ts';
+} from '#packages/engine/src/storage/snapshot/snapshot-format.ts';
+import { InProcessServer } from '#packages/world/src/standalone/in-process-server.ts';
+import { ScriptedClient } from '#packages/world/src/standalone/scripted-client.ts';
+import { repositoryRoot } from '../../support/paths.ts';
 import { framed, joinParts, separator, splitParts } from '../inputs.ts';
 import type { Target } from '../target.ts';
 

@@ -3,7 +3,7 @@ import { readableData } from '@meerkat/api/text';
 import { diffValues, memoryFile, revertKeys, selectSubtree } from '@meerkat/archive';
 import { adler32 } from '@meerkat/engine';
 import { JuteError } from '@meerkat/protocol';
-import { IndexBuilder, IndexFile } from '#packages/archive/dist/history/index/index-file.js';
+import { IndexBuilder, IndexFile } from '#packages/archive/src/history/index/index-file.ts';
 import { applicationValues } from '../../support/admin/application-trees.ts';
 import type { Target } from '../target.ts';
 

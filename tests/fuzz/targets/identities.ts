@@ -13,12 +13,9 @@ import {
   SaslError,
   Secret,
 } from '@meerkat/protocol';
-import {
-  addressMatches,
-  isValidAddressExpression,
-} from '#packages/engine/dist/access/addresses.js';
-import { isDistinguishedName } from '#packages/engine/dist/access/distinguished-name.js';
-import { JaasError, parseJaas } from '#packages/security/dist/sasl/jaas/parse-jaas.js';
+import { addressMatches, isValidAddressExpression } from '#packages/engine/src/access/addresses.ts';
+import { isDistinguishedName } from '#packages/engine/src/access/distinguished-name.ts';
+import { JaasError, parseJaas } from '#packages/security/src/sasl/jaas/parse-jaas.ts';
 import { joinParts, splitParts } from '../inputs.ts';
 import type { Target } from '../target.ts';
 

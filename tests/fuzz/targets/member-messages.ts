@@ -5,16 +5,16 @@ import {
   encodeInitialMessage,
   encodeInquiryMessage,
   InitialMessageReader,
-} from '#packages/engine/dist/election/initial-message.js';
+} from '#packages/engine/src/election/initial-message.ts';
 import {
   decodeNotification,
   encodeNotification,
-} from '#packages/engine/dist/election/notification.js';
-import { PacketReader } from '#packages/engine/dist/replication/wire/packet-reader.js';
+} from '#packages/engine/src/election/notification.ts';
+import { PacketReader } from '#packages/engine/src/replication/wire/packet-reader.ts';
 import {
   type ReceivedPacket,
   readPacketIds,
-} from '#packages/engine/dist/replication/wire/quorum-packet.js';
+} from '#packages/engine/src/replication/wire/quorum-packet.ts';
 import { readWholeAndInPieces } from '../inputs.ts';
 import type { Target } from '../target.ts';
 import { recordedPackets } from './recorded-packets.ts';

@@ -12,8 +12,8 @@ import {
   PeerState,
 } from '@meerkat/engine';
 import { OpCode } from '@meerkat/protocol';
-import type { ScriptedCluster } from '#packages/simulator/dist/ensemble/scripted-cluster.js';
-import { electionPort } from '#packages/simulator/dist/members/ensemble-member.js';
+import type { ScriptedCluster } from '#packages/simulator/src/ensemble/scripted-cluster.ts';
+import { electionPort } from '#packages/simulator/src/members/ensemble-member.ts';
 import {
   ackEpoch,
   createTxn,
@@ -23,11 +23,11 @@ import {
   membersOf,
   packet,
   zxidOf,
-} from '#packages/simulator/dist/testing/hostile-peer.js';
+} from '#packages/simulator/src/testing/hostile-peer.ts';
 import {
   exposedCluster,
   withHostileLeader,
-} from '#packages/simulator/dist/testing/hostile-scripts.js';
+} from '#packages/simulator/src/testing/hostile-scripts.ts';
 import { framed, joinParts, separator, splitParts } from '../inputs.ts';
 import type { Target } from '../target.ts';
 import { type RecordedPacket, recordedPackets } from './recorded-packets.ts';

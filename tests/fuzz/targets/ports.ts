@@ -3,8 +3,8 @@ import assert from 'node:assert/strict';
 import { writeFileSync } from 'node:fs';
 import { connect } from 'node:net';
 import { join } from 'node:path';
-import { goldenFrames } from '#packages/protocol/dist/testing/golden.js';
-import { temporaryDirectory } from '../../harness/paths.ts';
+import { goldenFrames } from '#packages/protocol/src/testing/golden.ts';
+import { temporaryDirectory } from '../../support/paths.ts';
 import type { Target } from '../target.ts';
 
 /** The first bytes on the client port: four-letter words, handshakes, other protocols. */
@@ -46,7 +46,7 @@ export async function clientPort(): Promise<Target> {
 /** HTTP requests to the control port of `meerkat test-server`. */
 export async function controlPort(): Promise<Target> {
   const { ControlServer } = await import(
-    '#packages/cli/dist/commands/test-server/control-server.js'
+    '#packages/cli/src/commands/test-server/control-server.ts'
   );
   // The real ensemble would carry out `/kill` or `/advance-time` and change all later inputs.
   const status: Record<string | symbol, unknown> = { connectString: '', members: [] };

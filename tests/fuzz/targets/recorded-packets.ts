@@ -1,6 +1,6 @@
 import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
-import { repositoryRoot } from '../../harness/paths.ts';
+import { repositoryRoot } from '../../support/paths.ts';
 
 /** A packet between two Java members. */
 export interface RecordedPacket {

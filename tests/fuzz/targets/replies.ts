@@ -1,9 +1,9 @@
 import assert from 'node:assert/strict';
 import { OpCode } from '@meerkat/protocol';
-import { ProtocolError, ZooKeeperError } from '#packages/client/dist/base/errors.js';
-import type { ZooKeeper } from '#packages/client/dist/client/zookeeper.js';
-import { fakeClient } from '#packages/client/dist/testing/fake-client.js';
-import { frameBody, goldenFrames } from '#packages/protocol/dist/testing/golden.js';
+import { ProtocolError, ZooKeeperError } from '#packages/client/src/base/errors.ts';
+import type { ZooKeeper } from '#packages/client/src/client/zookeeper.ts';
+import { fakeClient } from '#packages/client/src/testing/fake-client.ts';
+import { frameBody, goldenFrames } from '#packages/protocol/src/testing/golden.ts';
 import { framed, joinParts, separator, splitParts } from '../inputs.ts';
 import type { Target } from '../target.ts';
 

@@ -1,9 +1,9 @@
 import assert from 'node:assert/strict';
 import { defaultReplicaConfig } from '@meerkat/engine';
 import { OpCode } from '@meerkat/protocol';
-import { requestCorpus } from '#packages/simulator/dist/testing/request-corpus.js';
-import { InProcessServer } from '#packages/world/dist/standalone/in-process-server.js';
-import { ScriptedClient } from '#packages/world/dist/standalone/scripted-client.js';
+import { requestCorpus } from '#packages/simulator/src/testing/request-corpus.ts';
+import { InProcessServer } from '#packages/world/src/standalone/in-process-server.ts';
+import { ScriptedClient } from '#packages/world/src/standalone/scripted-client.ts';
 import { framed, joinParts, separator, splitParts } from '../inputs.ts';
 import type { Target } from '../target.ts';
 

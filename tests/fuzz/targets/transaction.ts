@@ -1,8 +1,8 @@
 import assert from 'node:assert/strict';
 import { decodeTransaction } from '@meerkat/archive';
 import { JuteError, JuteWriter } from '@meerkat/protocol';
-import { TransactionShape } from '#packages/engine/dist/transactions/transaction-shape.js';
-import { InProcessServer } from '#packages/world/dist/standalone/in-process-server.js';
+import { TransactionShape } from '#packages/engine/src/transactions/transaction-shape.ts';
+import { InProcessServer } from '#packages/world/src/standalone/in-process-server.ts';
 import type { Target } from '../target.ts';
 import { javaTransactions } from './data-files.ts';
 

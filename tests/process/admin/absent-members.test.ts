@@ -1,9 +1,9 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { Ensemble } from '../../harness/ensemble.ts';
-import { freePort } from '../../harness/ports.ts';
 import { adminKeys, startAdminEnsemble } from '../../support/admin/admin-servers.ts';
 import { untilCluster } from '../../support/admin/cluster-answers.ts';
+import { Ensemble } from '../../support/ensemble.ts';
+import { freePort } from '../../support/ports.ts';
 import { TestAuthority } from '../../support/security/pki.ts';
 import { configure, issueCertificates } from '../../support/security/secured-ensemble.ts';
 

@@ -19,12 +19,12 @@ import {
   readAcl,
   type ZooKeeper,
 } from '@meerkat/client';
-import { withLoopbackRange } from '../../harness/ports.ts';
-import { until } from '../../harness/until.ts';
 import { type AdminServer, startAdminServer } from '../../support/admin/admin-servers.ts';
 import { ApiUser, accepted, aclFor, refused } from '../../support/admin/api-user.ts';
 import { EventReader } from '../../support/admin/event-reader.ts';
 import { digestId } from '../../support/clients.ts';
+import { withLoopbackRange } from '../../support/ports.ts';
+import { until } from '../../support/until.ts';
 
 const [ann, bob, root] = ['ann:sécret word', 'bob:bobs-password', 'root:roots-password'];
 

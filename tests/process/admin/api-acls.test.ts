@@ -3,11 +3,11 @@ import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { test } from 'node:test';
 import { connect } from '@meerkat/client';
-import { temporaryDirectory } from '../../harness/paths.ts';
-import { until } from '../../harness/until.ts';
 import { startAdminServer } from '../../support/admin/admin-servers.ts';
 import { ApiUser, accepted, aclFor, refused } from '../../support/admin/api-user.ts';
 import { superuserKey } from '../../support/admin/superuser.ts';
+import { temporaryDirectory } from '../../support/paths.ts';
+import { until } from '../../support/until.ts';
 
 test('the API replaces an ACL', async (suite) => {
   const auditFile = join(temporaryDirectory('audit'), 'audit.log');

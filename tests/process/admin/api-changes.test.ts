@@ -7,14 +7,14 @@ import { after, before, describe, test } from 'node:test';
 import { type Change, type ChangeDetail, ChangesPage, type Znode } from '@meerkat/api';
 import { connect, readAcl, type ZooKeeper } from '@meerkat/client';
 import { Check } from 'typebox/value';
-import { runProgramOk } from '../../harness/child-processes.ts';
-import { repositoryRoot, temporaryDirectory } from '../../harness/paths.ts';
-import { peerTest, pythonPath } from '../../harness/peers.ts';
-import { withLoopbackRange } from '../../harness/ports.ts';
-import { until } from '../../harness/until.ts';
 import { type AdminServer, startAdminServer } from '../../support/admin/admin-servers.ts';
 import { ApiUser, refused } from '../../support/admin/api-user.ts';
 import { EventReader } from '../../support/admin/event-reader.ts';
+import { runProgramOk } from '../../support/child-processes.ts';
+import { repositoryRoot, temporaryDirectory } from '../../support/paths.ts';
+import { peerTest, pythonPath } from '../../support/peers.ts';
+import { withLoopbackRange } from '../../support/ports.ts';
+import { until } from '../../support/until.ts';
 
 describe('events and changes', () => {
   let admin: AdminServer;

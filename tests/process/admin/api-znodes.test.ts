@@ -12,9 +12,9 @@ import {
 } from '@meerkat/api';
 import { connect, readAcl, type ZooKeeper } from '@meerkat/client';
 import { Check } from 'typebox/value';
-import { until } from '../../harness/until.ts';
 import { type AdminServer, startAdminServer } from '../../support/admin/admin-servers.ts';
 import { ApiUser, accepted, refused } from '../../support/admin/api-user.ts';
+import { until } from '../../support/until.ts';
 
 describe('znodes over HTTP', () => {
   let admin: AdminServer;

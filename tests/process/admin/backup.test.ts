@@ -3,13 +3,13 @@ import { readdirSync, readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { type TestContext, test } from 'node:test';
 import { parsePerms } from '@meerkat/client';
-import { repositoryRoot } from '../../harness/paths.ts';
-import { until } from '../../harness/until.ts';
 import { type AdminServer, startAdminServer } from '../../support/admin/admin-servers.ts';
 import { request } from '../../support/admin/http.ts';
 import { namesOf, previousFilesIn, restore, snapshot } from '../../support/admin/snapshots.ts';
 import { superuserKey } from '../../support/admin/superuser.ts';
 import { digestId, withClients } from '../../support/clients.ts';
+import { repositoryRoot } from '../../support/paths.ts';
+import { until } from '../../support/until.ts';
 
 async function start(t: TestContext, config = {}): Promise<AdminServer> {
   const started = await startAdminServer({ ...superuserKey, forceSync: 'no', ...config });

@@ -1,8 +1,8 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { until } from '../../harness/until.ts';
 import { startAdminEnsemble } from '../../support/admin/admin-servers.ts';
 import { request } from '../../support/admin/http.ts';
+import { until } from '../../support/until.ts';
 
 test('a member without a quorum is live but not ready, and its console is open', async (t) => {
   const { ensemble, urlOf } = await startAdminEnsemble(t);

@@ -1,12 +1,12 @@
 import assert from 'node:assert/strict';
 import { copyFileSync, readFileSync } from 'node:fs';
 import { type TestContext, test } from 'node:test';
-import { peerTest } from '../../harness/peers.ts';
-import { freePort } from '../../harness/ports.ts';
-import { until } from '../../harness/until.ts';
 import { startAdminServer } from '../../support/admin/admin-servers.ts';
 import { request } from '../../support/admin/http.ts';
+import { peerTest } from '../../support/peers.ts';
+import { freePort } from '../../support/ports.ts';
 import { expired, TestAuthority, type TestCertificate } from '../../support/security/pki.ts';
+import { until } from '../../support/until.ts';
 
 const superuser = { 'X509AuthenticationProvider.superUser': 'CN=ann' };
 

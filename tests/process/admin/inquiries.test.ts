@@ -13,12 +13,11 @@ import type {
   SessionList,
 } from '@meerkat/api';
 import { encodeInquiryMessage } from '@meerkat/engine';
-import { Ensemble } from '../../harness/ensemble.ts';
-import { freePort } from '../../harness/ports.ts';
-import { until } from '../../harness/until.ts';
 import { adminKeys } from '../../support/admin/admin-servers.ts';
 import { safeToStop, untilCluster, untilStopAnswer } from '../../support/admin/cluster-answers.ts';
 import { getApi, openClient, untilEnded } from '../../support/admin/session-api.ts';
+import { Ensemble } from '../../support/ensemble.ts';
+import { freePort } from '../../support/ports.ts';
 import { TestAuthority } from '../../support/security/pki.ts';
 import {
   configure,
@@ -26,6 +25,7 @@ import {
   requiredSasl,
   writeJaas,
 } from '../../support/security/secured-ensemble.ts';
+import { until } from '../../support/until.ts';
 
 test('a follower knows the whole ensemble over the authenticated ports', async (t) => {
   const ports = [0, await freePort(), await freePort(), await freePort()];

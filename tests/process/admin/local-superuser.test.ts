@@ -6,11 +6,11 @@ import { type TestContext, test } from 'node:test';
 import { fileURLToPath } from 'node:url';
 import type { SignInState } from '@meerkat/api';
 import { connect, creatorAllAcl } from '@meerkat/client';
-import { runMeerkat, runMeerkatOk } from '../../harness/meerkat.ts';
-import { temporaryDirectory } from '../../harness/paths.ts';
-import { meerkatCommand, RunningProgram } from '../../harness/running-program.ts';
 import { request } from '../../support/admin/http.ts';
 import { keyHeader, otherAccount, ownServer } from '../../support/admin/own-server.ts';
+import { runMeerkat, runMeerkatOk } from '../../support/meerkat.ts';
+import { temporaryDirectory } from '../../support/paths.ts';
+import { meerkatCommand, RunningProgram } from '../../support/running-program.ts';
 
 type Variables = Record<string, string>;
 

@@ -4,13 +4,13 @@ import { existsSync, readFileSync, renameSync, rmSync, writeFileSync } from 'nod
 import { join } from 'node:path';
 import { type TestContext, test } from 'node:test';
 import { connect, type ZooKeeper } from '@meerkat/client';
-import { runMeerkat, runMeerkatOk } from '../../harness/meerkat.ts';
-import { temporaryDirectory } from '../../harness/paths.ts';
-import { RunningProgram } from '../../harness/running-program.ts';
 import { startAdminServer } from '../../support/admin/admin-servers.ts';
 import { withoutDefaultPorts } from '../../support/admin/service-machine.ts';
 import { asSuperuser, superuserKey } from '../../support/admin/superuser.ts';
 import { awkwardName, paste, printed } from '../../support/archive/pasted-commands.ts';
+import { runMeerkat, runMeerkatOk } from '../../support/meerkat.ts';
+import { temporaryDirectory } from '../../support/paths.ts';
+import { RunningProgram } from '../../support/running-program.ts';
 import { addressWithPorts, tlsOfUser } from '../../support/stored-data.ts';
 
 interface Side {

@@ -4,9 +4,9 @@ import { test } from 'node:test';
 import type { Worker } from 'node:worker_threads';
 import { connect } from '@meerkat/client';
 import { readConfigurationFile, silentLog, startServer } from '@meerkat/server';
-import { until } from '../../harness/until.ts';
 import { configure, occupy, run } from '../../support/admin/default-server.ts';
 import { request } from '../../support/admin/http.ts';
+import { until } from '../../support/until.ts';
 
 const prometheus = [
   'admin.enableServer=false',

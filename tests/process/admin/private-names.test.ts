@@ -2,13 +2,13 @@ import assert from 'node:assert/strict';
 import { type TestContext, test } from 'node:test';
 import type { ChangesPage, Cluster } from '@meerkat/api';
 import { connect, openAcl } from '@meerkat/client';
-import { fourLetterWord } from '../../harness/four-letter-words.ts';
-import { runMeerkat } from '../../harness/meerkat.ts';
-import { until } from '../../harness/until.ts';
 import { startAdminServer } from '../../support/admin/admin-servers.ts';
 import { ApiUser, aclFor, refused } from '../../support/admin/api-user.ts';
 import { request } from '../../support/admin/http.ts';
 import { asSuperuser, superuserKey } from '../../support/admin/superuser.ts';
+import { fourLetterWord } from '../../support/four-letter-words.ts';
+import { runMeerkat } from '../../support/meerkat.ts';
+import { until } from '../../support/until.ts';
 
 const asAnn = { authorization: 'digest ann:a' };
 const lock = '/ann/secret/_c_0a1b2c3d-0000-4000-8000-000000000000-lock-';

@@ -4,11 +4,11 @@ import { connect as dial } from 'node:net';
 import { type TestContext, test } from 'node:test';
 import type { Cluster } from '@meerkat/api';
 import { connect, QuotaExceededError } from '@meerkat/client';
-import { runMeerkat, runMeerkatOk } from '../../harness/meerkat.ts';
 import { startAdminServer } from '../../support/admin/admin-servers.ts';
 import { untilCluster } from '../../support/admin/cluster-answers.ts';
 import { request } from '../../support/admin/http.ts';
 import { asSuperuser, superuserKey } from '../../support/admin/superuser.ts';
+import { runMeerkat, runMeerkatOk } from '../../support/meerkat.ts';
 
 async function start(t: TestContext, config: Record<string, string | number>) {
   const { server, url } = await startAdminServer(config);

@@ -1,12 +1,12 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import type { ClusterMember } from '@meerkat/api';
-import { runMeerkat } from '../../harness/meerkat.ts';
-import { until } from '../../harness/until.ts';
 import { startAdminEnsemble } from '../../support/admin/admin-servers.ts';
 import { untilCluster, untilStopAnswer } from '../../support/admin/cluster-answers.ts';
 import { request } from '../../support/admin/http.ts';
 import { asSuperuser, superuserKey } from '../../support/admin/superuser.ts';
+import { runMeerkat } from '../../support/meerkat.ts';
+import { until } from '../../support/until.ts';
 
 test('the ensemble lets one member stop at a time', async (t) => {
   const { ensemble, urlOf } = await startAdminEnsemble(t, {

@@ -4,12 +4,12 @@ import { join } from 'node:path';
 import { type TestContext, test } from 'node:test';
 import type { CostList, RuleList, SessionList, Znode } from '@meerkat/api';
 import { connect, NoAuthError } from '@meerkat/client';
-import { runMeerkat } from '../../harness/meerkat.ts';
-import { until } from '../../harness/until.ts';
 import { startAdminEnsemble } from '../../support/admin/admin-servers.ts';
 import { ApiUser, accepted, refused } from '../../support/admin/api-user.ts';
 import { request } from '../../support/admin/http.ts';
 import { asSuperuser, superuserKey } from '../../support/admin/superuser.ts';
+import { runMeerkat } from '../../support/meerkat.ts';
+import { until } from '../../support/until.ts';
 import { RawConnection } from '../../support/wire.ts';
 
 async function clientOf(t: TestContext, servers: string, auth: string) {

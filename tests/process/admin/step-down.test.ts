@@ -6,15 +6,15 @@ import type { AddressInfo } from 'node:net';
 import { join } from 'node:path';
 import { test } from 'node:test';
 import type { Cluster, LeaderChange, Session } from '@meerkat/api';
-import { runMeerkat } from '../../harness/meerkat.ts';
-import { freePort } from '../../harness/ports.ts';
-import { until } from '../../harness/until.ts';
 import { startAdminEnsemble, startAdminServer } from '../../support/admin/admin-servers.ts';
 import { ApiUser, accepted, refused } from '../../support/admin/api-user.ts';
 import { untilCluster } from '../../support/admin/cluster-answers.ts';
 import { request } from '../../support/admin/http.ts';
 import { getApi, openClient, openSilent, untilEnded } from '../../support/admin/session-api.ts';
 import { asSuperuser, superuserKey } from '../../support/admin/superuser.ts';
+import { runMeerkat } from '../../support/meerkat.ts';
+import { freePort } from '../../support/ports.ts';
+import { until } from '../../support/until.ts';
 
 function post(url: string, json: object = {}, headers: Record<string, string> = asSuperuser) {
   return new ApiUser(url).send('POST', '/cluster/step-down', { json, headers });

@@ -33,9 +33,8 @@ import {
   startOfJournal,
   Written,
 } from '@meerkat/subtree';
-import { digests } from '#packages/server/dist/admin/writes/plan-digest.js';
-import { findProgressPlace } from '#packages/subtree/dist/apply/progress-znode.js';
-import { until } from '../../harness/until.ts';
+import { digests } from '#packages/server/src/admin/writes/plan-digest.ts';
+import { findProgressPlace } from '#packages/subtree/src/apply/progress-znode.ts';
 import {
   type AdminServer,
   adminKeys,
@@ -43,6 +42,7 @@ import {
 } from '../../support/admin/admin-servers.ts';
 import { ApiUser, accepted, aclFor, refused } from '../../support/admin/api-user.ts';
 import { superuserKey } from '../../support/admin/superuser.ts';
+import { until } from '../../support/until.ts';
 
 describe('a change of a subtree does what its preview said', () => {
   let admin: AdminServer;

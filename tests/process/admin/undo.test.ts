@@ -5,12 +5,12 @@ import { after, before, describe, test } from 'node:test';
 import { RevisionsPage, UndoReport } from '@meerkat/api';
 import { connect, type ZooKeeper } from '@meerkat/client';
 import { Check } from 'typebox/value';
-import { runMeerkat } from '../../harness/meerkat.ts';
-import { temporaryDirectory } from '../../harness/paths.ts';
-import { until } from '../../harness/until.ts';
 import { type AdminServer, startAdminServer } from '../../support/admin/admin-servers.ts';
 import { ApiUser, accepted, aclFor, refused } from '../../support/admin/api-user.ts';
 import { superuserKey } from '../../support/admin/superuser.ts';
+import { runMeerkat } from '../../support/meerkat.ts';
+import { temporaryDirectory } from '../../support/paths.ts';
+import { until } from '../../support/until.ts';
 
 /** Runs `meerkat` as on an operator's machine, which knows only the admin server. */
 function operator(url: string, auth = '', variables = {}) {

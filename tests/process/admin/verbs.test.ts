@@ -4,14 +4,15 @@ import { text } from 'node:stream/consumers';
 import { test } from 'node:test';
 import { connect } from '@meerkat/client';
 import { formatZxid } from '@meerkat/protocol';
-import { track } from '../../harness/child-processes.ts';
-import { runMeerkat } from '../../harness/meerkat.ts';
-import { meerkatPath, temporaryDirectory } from '../../harness/paths.ts';
-import { until } from '../../harness/until.ts';
 import { startAdminServer } from '../../support/admin/admin-servers.ts';
 import { aclFor } from '../../support/admin/api-user.ts';
 import { machineWith } from '../../support/admin/service-machine.ts';
 import { asSuperuser, superuserKey } from '../../support/admin/superuser.ts';
+import { track } from '../../support/child-processes.ts';
+import { runMeerkat } from '../../support/meerkat.ts';
+import { temporaryDirectory } from '../../support/paths.ts';
+import { meerkatPath } from '../../support/shipped-command.ts';
+import { until } from '../../support/until.ts';
 
 const posix = { skip: process.platform === 'win32' };
 

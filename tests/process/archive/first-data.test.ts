@@ -2,13 +2,13 @@ import assert from 'node:assert/strict';
 import { cpSync, mkdirSync, renameSync, rmSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { test } from 'node:test';
-import { runMeerkat, runMeerkatOk } from '../../harness/meerkat.ts';
-import { temporaryDirectory } from '../../harness/paths.ts';
-import { freePort } from '../../harness/ports.ts';
-import { RunningProgram } from '../../harness/running-program.ts';
-import { ServerProcess } from '../../harness/server-process.ts';
-import { until } from '../../harness/until.ts';
 import { backupKeys, writeAndStore } from '../../support/archive/supervised-backup.ts';
+import { runMeerkat, runMeerkatOk } from '../../support/meerkat.ts';
+import { temporaryDirectory } from '../../support/paths.ts';
+import { freePort } from '../../support/ports.ts';
+import { RunningProgram } from '../../support/running-program.ts';
+import { ServerProcess } from '../../support/server-process.ts';
+import { until } from '../../support/until.ts';
 
 test('first data founds an ensemble only when its store shows that it has no backup', async (t) => {
   const cwd = temporaryDirectory('first-data');

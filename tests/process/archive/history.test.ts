@@ -4,13 +4,13 @@ import { join } from 'node:path';
 import { test } from 'node:test';
 import { gzipSync } from 'node:zlib';
 import { formatZxid } from '@meerkat/protocol';
-import { runMeerkat } from '../../harness/meerkat.ts';
-import { temporaryDirectory } from '../../harness/paths.ts';
-import { ServerProcess } from '../../harness/server-process.ts';
-import { until } from '../../harness/until.ts';
 import { aclFor } from '../../support/admin/api-user.ts';
 import { ArchiverProcess, backup } from '../../support/archive/backup-commands.ts';
 import { connectFrom } from '../../support/console/sample-data.ts';
+import { runMeerkat } from '../../support/meerkat.ts';
+import { temporaryDirectory } from '../../support/paths.ts';
+import { ServerProcess } from '../../support/server-process.ts';
+import { until } from '../../support/until.ts';
 
 test('the history commands explain the files of a running server', async (suite) => {
   const config = { snapCount: 20, maxSessionTimeout: 60_000 };

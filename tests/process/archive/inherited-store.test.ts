@@ -4,11 +4,11 @@ import { join } from 'node:path';
 import { type TestContext, test } from 'node:test';
 import { allowsDefaultPrune, DrillJournal, planPrune, Repository } from '@meerkat/archive';
 import { FolderStore, nodeCodec } from '@meerkat/archive/node';
-import { temporaryDirectory } from '../../harness/paths.ts';
-import { until } from '../../harness/until.ts';
 import { backup } from '../../support/archive/backup-commands.ts';
 import { connectedServer, createZnodes } from '../../support/archive/stored-backup.ts';
 import { backupKeys, objectsOf, untilLine } from '../../support/archive/supervised-backup.ts';
+import { temporaryDirectory } from '../../support/paths.ts';
+import { until } from '../../support/until.ts';
 
 const dayMs = 86_400_000;
 const keepMs = 35 * dayMs;

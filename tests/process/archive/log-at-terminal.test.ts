@@ -1,10 +1,10 @@
 import assert from 'node:assert/strict';
 import { join } from 'node:path';
-import { runMeerkat } from '../../harness/meerkat.ts';
-import { peerTest } from '../../harness/peers.ts';
-import { ServerProcess } from '../../harness/server-process.ts';
 import { PseudoTerminal } from '../../support/admin/pseudo-terminal.ts';
 import { withClients } from '../../support/clients.ts';
+import { runMeerkat } from '../../support/meerkat.ts';
+import { peerTest } from '../../support/peers.ts';
+import { ServerProcess } from '../../support/server-process.ts';
 
 peerTest(
   "at a terminal, log escapes the line breaks of clients' data",

@@ -6,10 +6,10 @@ import { memoryFile } from '@meerkat/archive';
 import { connect } from '@meerkat/client';
 import { adler32, LogFileReader } from '@meerkat/engine';
 import { formatZxid } from '@meerkat/protocol';
-import { runMeerkat } from '../../harness/meerkat.ts';
-import { temporaryDirectory } from '../../harness/paths.ts';
 import { startAdminServer } from '../../support/admin/admin-servers.ts';
 import { superuserKey } from '../../support/admin/superuser.ts';
+import { runMeerkat } from '../../support/meerkat.ts';
+import { temporaryDirectory } from '../../support/paths.ts';
 
 /** Gives a transaction the time that a clock would have given it after a jump. */
 function moveTime(logPath: string, zxid: number, byMs: number): void {

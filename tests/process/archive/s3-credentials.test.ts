@@ -3,7 +3,6 @@ import { rmSync, writeFileSync } from 'node:fs';
 import { createServer, type IncomingMessage } from 'node:http';
 import { text } from 'node:stream/consumers';
 import { type TestContext, test } from 'node:test';
-import { listenOnLoopback } from '../../harness/ports.ts';
 import {
   awsEnvironment,
   type Environment,
@@ -13,6 +12,7 @@ import {
 import { refusedBackup } from '../../support/archive/backup-commands.ts';
 import { HttpProxy } from '../../support/archive/http-proxy.ts';
 import { S3Service, s3Refusal } from '../../support/archive/s3-service.ts';
+import { listenOnLoopback } from '../../support/ports.ts';
 
 /* These tests run the command, since the SDK loads each source of credentials on demand. */
 

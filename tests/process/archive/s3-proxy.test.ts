@@ -5,13 +5,13 @@ import { readFileSync } from 'node:fs';
 import { connect } from 'node:net';
 import { type TestContext, test } from 'node:test';
 import { createServer } from 'node:tls';
-import { peerTest } from '../../harness/peers.ts';
-import { freePort, listenOnLoopback } from '../../harness/ports.ts';
 import { type Environment, openBucket } from '../../support/archive/aws-environment.ts';
 import { refusedBackup } from '../../support/archive/backup-commands.ts';
 import { HttpProxy } from '../../support/archive/http-proxy.ts';
 import { S3Service } from '../../support/archive/s3-service.ts';
 import { contentOf, keysOf } from '../../support/archive/store-contract.ts';
+import { peerTest } from '../../support/peers.ts';
+import { freePort, listenOnLoopback } from '../../support/ports.ts';
 import { TestAuthority, type TestCertificate } from '../../support/security/pki.ts';
 
 test('all requests to a store go through HTTP_PROXY, unless NO_PROXY names it', async (t) => {

@@ -5,8 +5,6 @@ import { join } from 'node:path';
 import { type TestContext, test } from 'node:test';
 import { type ObjectStore, Repository } from '@meerkat/archive';
 import { FolderStore, nodeCodec } from '@meerkat/archive/node';
-import { temporaryDirectory } from '../../harness/paths.ts';
-import { freePort } from '../../harness/ports.ts';
 import { openBucket } from '../../support/archive/aws-environment.ts';
 import { type Answer, reset, S3Service, s3Refusal } from '../../support/archive/s3-service.ts';
 import {
@@ -15,6 +13,8 @@ import {
   keysOf,
   storeContract,
 } from '../../support/archive/store-contract.ts';
+import { temporaryDirectory } from '../../support/paths.ts';
+import { freePort } from '../../support/ports.ts';
 
 const small = Buffer.from('0123456789');
 const large = randomBytes(6_000_000);

@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { temporaryDirectory } from '../../harness/paths.ts';
 import { backupKeys, untilBackup, watchedServer } from '../../support/archive/supervised-backup.ts';
+import { temporaryDirectory } from '../../support/paths.ts';
 
 /* The server runs its restore test as a command. Without digests, that has a further option. */
 

@@ -5,13 +5,13 @@ import { test } from 'node:test';
 import { Repository, recordWriter } from '@meerkat/archive';
 import { readIdentity, writeIdentity } from '@meerkat/archive/member-files';
 import { nodeCodec, openStore } from '@meerkat/archive/node';
-import { runMeerkat, runMeerkatOk } from '../../harness/meerkat.ts';
-import { temporaryDirectory } from '../../harness/paths.ts';
-import { freePort } from '../../harness/ports.ts';
-import { RunningProgram } from '../../harness/running-program.ts';
 import { backup } from '../../support/archive/backup-commands.ts';
 import { connectedServer, listedLines } from '../../support/archive/stored-backup.ts';
 import { backupKeys, writeAndStore } from '../../support/archive/supervised-backup.ts';
+import { runMeerkat, runMeerkatOk } from '../../support/meerkat.ts';
+import { temporaryDirectory } from '../../support/paths.ts';
+import { freePort } from '../../support/ports.ts';
+import { RunningProgram } from '../../support/running-program.ts';
 
 /** Returns the zoo.cfg of a standalone server with another data directory. */
 async function otherServer(): Promise<string> {

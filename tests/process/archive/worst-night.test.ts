@@ -3,16 +3,17 @@ import { existsSync, rmSync } from 'node:fs';
 import { join } from 'node:path';
 import { test } from 'node:test';
 import { creatorAllAcl } from '@meerkat/client';
-import { runProgramOk } from '../../harness/child-processes.ts';
-import { Ensemble } from '../../harness/ensemble.ts';
-import { meerkatPath, temporaryDirectory } from '../../harness/paths.ts';
-import { freePort } from '../../harness/ports.ts';
-import { ServerProcess } from '../../harness/server-process.ts';
 import { adminKeys } from '../../support/admin/admin-servers.ts';
 import { backup } from '../../support/archive/backup-commands.ts';
 import { EditedTree, untilLogged } from '../../support/archive/edited-tree.ts';
+import { runProgramOk } from '../../support/child-processes.ts';
 import { digestId } from '../../support/clients.ts';
+import { Ensemble } from '../../support/ensemble.ts';
 import { scriptsOf } from '../../support/guides.ts';
+import { temporaryDirectory } from '../../support/paths.ts';
+import { freePort } from '../../support/ports.ts';
+import { ServerProcess } from '../../support/server-process.ts';
+import { meerkatPath } from '../../support/shipped-command.ts';
 
 const scripts = scriptsOf('guides/recovery.md');
 

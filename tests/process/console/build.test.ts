@@ -3,8 +3,8 @@ import { readdirSync } from 'node:fs';
 import { join } from 'node:path';
 import { test } from 'node:test';
 import { pathToFileURL } from 'node:url';
-import { runProgram } from '../../harness/child-processes.ts';
-import { repositoryRoot, temporaryDirectory } from '../../harness/paths.ts';
+import { runProgram } from '../../support/child-processes.ts';
+import { repositoryRoot, temporaryDirectory } from '../../support/paths.ts';
 
 async function build(budgetBytes?: number) {
   const folder = temporaryDirectory('console');

@@ -1,10 +1,10 @@
 import assert from 'node:assert/strict';
-import { peerTest } from '../../harness/peers.ts';
 import { startAdminServer } from '../../support/admin/admin-servers.ts';
 import { electLeaders } from '../../support/admin/application-trees.ts';
 import { openPage, row, see } from '../../support/browser.ts';
 import { visit } from '../../support/console/console-page.ts';
 import { connectFrom } from '../../support/console/sample-data.ts';
+import { peerTest } from '../../support/peers.ts';
 
 peerTest('the console makes the data of clients readable', ['chromium'], async (suite) => {
   const { server, url } = await startAdminServer({ maxSessionTimeout: 60_000 });

@@ -1,14 +1,14 @@
 import assert from 'node:assert/strict';
 import { connect, openAcl } from '@meerkat/client';
 import type { Locator } from 'playwright-core';
-import { runMeerkatOk } from '../../harness/meerkat.ts';
-import { peerTest } from '../../harness/peers.ts';
 import { startAdminServer } from '../../support/admin/admin-servers.ts';
 import { request } from '../../support/admin/http.ts';
 import { asSuperuser, superuserKey } from '../../support/admin/superuser.ts';
 import { button, openPage, row, see } from '../../support/browser.ts';
 import { digestId } from '../../support/clients.ts';
 import { signIn, untilOpen, visit } from '../../support/console/console-page.ts';
+import { runMeerkatOk } from '../../support/meerkat.ts';
+import { peerTest } from '../../support/peers.ts';
 
 peerTest('the console does only what the user has confirmed', ['chromium'], async (suite) => {
   const { server, url } = await startAdminServer({ ...superuserKey, maxSessionTimeout: 60_000 });

@@ -2,15 +2,15 @@ import assert from 'node:assert/strict';
 import { gzipSync } from 'node:zlib';
 import type { SignInState } from '@meerkat/api';
 import { connect, creatorAllAcl } from '@meerkat/client';
-import { peerTest } from '../../harness/peers.ts';
-import { until } from '../../harness/until.ts';
 import { startAdminEnsemble, startAdminServer } from '../../support/admin/admin-servers.ts';
 import { ApiUser } from '../../support/admin/api-user.ts';
 import { getApi, openSilent, untilEnded } from '../../support/admin/session-api.ts';
 import { asSuperuser, superuserKey } from '../../support/admin/superuser.ts';
 import { button, openPage, row, see } from '../../support/browser.ts';
 import { signIn, untilOpen, visit } from '../../support/console/console-page.ts';
+import { peerTest } from '../../support/peers.ts';
 import { TestAuthority } from '../../support/security/pki.ts';
+import { until } from '../../support/until.ts';
 
 const shortSessions = { tickTime: 500, maxSessionTimeout: 60_000 };
 

@@ -2,13 +2,13 @@ import assert from 'node:assert/strict';
 import { connect as connectSocket } from 'node:net';
 import type { LockList } from '@meerkat/api';
 import { connect } from '@meerkat/client';
-import { peerTest } from '../../harness/peers.ts';
-import { until } from '../../harness/until.ts';
 import { startAdminServer } from '../../support/admin/admin-servers.ts';
 import { getApi } from '../../support/admin/session-api.ts';
 import { superuserKey } from '../../support/admin/superuser.ts';
 import { button, openPage, row, see } from '../../support/browser.ts';
 import { signIn, visit } from '../../support/console/console-page.ts';
+import { peerTest } from '../../support/peers.ts';
+import { until } from '../../support/until.ts';
 import { RawConnection } from '../../support/wire.ts';
 
 peerTest('filters, links and forms take what the page shows', ['chromium'], async (suite) => {

@@ -1,9 +1,9 @@
 import assert from 'node:assert/strict';
 import { connect, creatorAllAcl } from '@meerkat/client';
-import { peerTest } from '../../harness/peers.ts';
 import { ownServer } from '../../support/admin/own-server.ts';
 import { button, openPage, row, see } from '../../support/browser.ts';
 import { visit } from '../../support/console/console-page.ts';
+import { peerTest } from '../../support/peers.ts';
 
 peerTest('the link of npm start signs its account in', ['chromium'], async (suite) => {
   const { server, url, start } = await ownServer(suite);

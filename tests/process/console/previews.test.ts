@@ -1,6 +1,5 @@
 import assert from 'node:assert/strict';
 import { creatorAllAcl, readAcl } from '@meerkat/client';
-import { peerTest } from '../../harness/peers.ts';
 import { startAdminServer } from '../../support/admin/admin-servers.ts';
 import { request } from '../../support/admin/http.ts';
 import { asSuperuser, superuserKey } from '../../support/admin/superuser.ts';
@@ -14,6 +13,7 @@ import {
   openAction,
   previewTransfer,
 } from '../../support/console/subtree-dialogs.ts';
+import { peerTest } from '../../support/peers.ts';
 
 peerTest('a change in the console does what its preview said', ['chromium'], async (suite) => {
   const { server, url } = await startAdminServer({ ...superuserKey, ...dialogKeys });

@@ -1,10 +1,10 @@
 import assert from 'node:assert/strict';
 import { connect } from '@meerkat/client';
-import { peerTest } from '../../harness/peers.ts';
 import { startAdminServer } from '../../support/admin/admin-servers.ts';
 import { aclFor } from '../../support/admin/api-user.ts';
 import { button, openPage, row, see } from '../../support/browser.ts';
 import { signIn, visit } from '../../support/console/console-page.ts';
+import { peerTest } from '../../support/peers.ts';
 
 peerTest(
   'the console edits ACLs, filters changes and enlarges charts',

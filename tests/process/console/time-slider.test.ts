@@ -1,10 +1,10 @@
 import assert from 'node:assert/strict';
 import { gzipSync } from 'node:zlib';
-import { peerTest } from '../../harness/peers.ts';
 import { startAdminServer } from '../../support/admin/admin-servers.ts';
 import { button, openPage, row, see } from '../../support/browser.ts';
 import { untilOpen, visit } from '../../support/console/console-page.ts';
 import { connectFrom } from '../../support/console/sample-data.ts';
+import { peerTest } from '../../support/peers.ts';
 
 peerTest('the console shows the tree of the past', ['chromium'], async (suite) => {
   const { server, url } = await startAdminServer({ maxSessionTimeout: 60_000 });

@@ -1,10 +1,10 @@
 import assert from 'node:assert/strict';
-import { peerTest } from '../../harness/peers.ts';
 import { startAdminServer } from '../../support/admin/admin-servers.ts';
 import { superuserKey } from '../../support/admin/superuser.ts';
 import { button, openPage, row, see } from '../../support/browser.ts';
 import { signIn, visit } from '../../support/console/console-page.ts';
 import { connectFrom } from '../../support/console/sample-data.ts';
+import { peerTest } from '../../support/peers.ts';
 
 peerTest('the console undoes changes', ['chromium'], async (suite) => {
   const { server, url } = await startAdminServer({ ...superuserKey, maxSessionTimeout: 60_000 });

@@ -2,8 +2,8 @@ import assert from 'node:assert/strict';
 import { existsSync, readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { test } from 'node:test';
-import { runProgram } from '../../harness/child-processes.ts';
-import { meerkatPath } from '../../harness/paths.ts';
+import { runProgram } from '../../support/child-processes.ts';
+import { meerkatPath } from '../../support/shipped-command.ts';
 import { openFiles } from '../../support/stored-data.ts';
 import { unpackRelease } from '../../support/stored-releases.ts';
 

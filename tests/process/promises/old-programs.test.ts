@@ -1,13 +1,14 @@
 import assert from 'node:assert/strict';
-import { mkdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
+import { globSync, mkdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { dirname, join } from 'node:path';
 import { chdir } from 'node:process';
 import { type TestContext, test } from 'node:test';
-import { compileExamples } from '../../examples/compile-examples.ts';
-import { blocksOfDocument, blocksOfTables } from '../../examples/example-blocks.ts';
-import { runExample } from '../../examples/run-example.ts';
-import { runProgram, runProgramOk } from '../../harness/child-processes.ts';
-import { repositoryRoot, temporaryDirectory } from '../../harness/paths.ts';
+import { buildSync } from 'esbuild';
+import { runProgramOk } from '../../support/child-processes.ts';
+import { compileExamples } from '../../support/examples/compile-examples.ts';
+import { blocksOfDocument, blocksOfTables } from '../../support/examples/example-blocks.ts';
+import { runExample } from '../../support/examples/run-example.ts';
+import { repositoryRoot, temporaryDirectory } from '../../support/paths.ts';
 import {
   isInHistory,
   newestRelease,
@@ -15,6 +16,7 @@ import {
   releaseFiles,
   releaseRevision,
 } from '../../support/releases.ts';
+import { typeErrorsIn } from '../../support/type-errors.ts';
 import { removals, unlistedErrors } from './manual/removed-names.ts';
 
 /*
@@ -41,7 +43,7 @@ const tables = 'examples/other-clients.md';
 /** Pages with fragments that only compile. */
 const fragmentPages = ['docs/reference/client.md', 'docs/reference/recipes.md'];
 
-/** The test that declares the names which the fragments use. */
+/** The test that declares the names which the fragments use, by its path in the release. */
 const fragmentsTest = 'tests/client-documents.test.ts';
 
 // Some programs write files.
@@ -51,7 +53,7 @@ const release = newestRelease;
 const skip = !isInHistory(releaseRevision) && `this clone lacks ${releaseRevision}`;
 // Below the repository, so that the programs find the present packages.
 const name = `programs-of-${release}`;
-const folder = `tests/dist/${name}`;
+const folder = `.build/${name}`;
 if (!skip) extract();
 
 test(`the examples of ${release} compile and run`, { skip, concurrency: true }, (t) =>
@@ -97,7 +99,7 @@ test(`the fragments in the pages of ${release} compile`, { skip }, () => {
 });
 
 function extract(): void {
-  const paths = ['examples', 'tsconfig.base.json', ...pages, ...fragmentPages, fragmentsTest];
+  const paths = ['examples', ...pages, ...fragmentPages, fragmentsTest];
   rmSync(join(repositoryRoot, folder), { recursive: true, force: true });
   for (const file of releaseFiles(...paths)) {
     const path = join(repositoryRoot, folder, file);
@@ -107,25 +109,24 @@ function extract(): void {
 }
 
 async function checkExamples(t: TestContext, folder: string): Promise<void> {
-  // The references to the sources of the packages are not inherited, and their paths are replaced.
-  const client = join(repositoryRoot, 'packages/client/dist');
-  const paths = {
-    'meerkat/client': [join(client, 'index.d.ts')],
-    'meerkat/client/recipes': [join(client, 'recipes/index.d.ts')],
-    'meerkat/testing': [join(repositoryRoot, 'packages/testing/dist/index.d.ts')],
-  };
-  const project = join(folder, 'examples/tsconfig.present.json');
-  writeFileSync(
-    project,
-    JSON.stringify({ extends: './tsconfig.json', compilerOptions: { paths } }),
-  );
-  const compiler = join(repositoryRoot, 'node_modules/.bin/tsc');
-  const { stdout: problems } = await runProgram(compiler, ['-p', project, '--pretty', 'false']);
+  // Below a package.json of its own, an example cannot import the clone by the name `meerkat`.
+  for (const manifest of globSync(join(folder, 'examples/*/package.json'))) rmSync(manifest);
+  const sources = globSync(join(folder, 'examples/**/*.ts'));
+  const problems = typeErrorsIn(sources);
   assert.deepEqual(unlistedErrors(removals, problems), []);
+  // The examples of 0.8.0 were run compiled, and one of them starts the file `provider.js`.
+  buildSync({
+    entryPoints: sources,
+    outdir: join(folder, 'dist'),
+    bundle: true,
+    packages: 'external',
+    format: 'esm',
+    tsconfigRaw: {},
+  });
   const runnable = examples.filter((example) => !problems.includes(`/examples/${example}/`));
   const runs = runnable.map((example) =>
     t.test(`the example ${example} succeeds`, async () => {
-      const main = join(folder, 'examples/dist', example, 'main.js');
+      const main = join(folder, 'dist', example, 'main.js');
       // Without a connect string, an example starts its own server.
       await runProgramOk(process.execPath, [main], { env: { ZK_CONNECT: '' } });
     }),

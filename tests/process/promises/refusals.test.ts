@@ -1,8 +1,8 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { ErrorCode, QuotaExceededError } from '@meerkat/client';
-import { withServer } from '../../harness/server-process.ts';
 import { withClient } from '../../support/clients.ts';
+import { withServer } from '../../support/server-process.ts';
 
 test('the client reports a write without room as QUOTAEXCEEDED, also in a multi', () =>
   withServer({ config: { maxEphemeralsPerSession: 1 } }, (server) =>

@@ -34,31 +34,26 @@ import {
 import { ConfigCenter } from '@meerkat/client/recipes';
 import { isDecidedAutomatically, isRestoredEpoch } from '@meerkat/engine';
 import { NodeDisk } from '@meerkat/server';
-import { IndexFile } from '#packages/archive/dist/history/index/index-file.js';
-import { Installation } from '#packages/cli/dist/commands/set-up/installation.js';
-import { readMemberDirectory } from '#packages/cli/dist/commands/set-up/member-directory.js';
-import { accountName, readAccount } from '#packages/cli/dist/folder/account-file.js';
-import { memberWriter, newMembers, setMembers } from '#packages/cli/dist/folder/change-ensemble.js';
-import { InitFolder } from '#packages/cli/dist/folder/init-folder.js';
-import { readRevision } from '#packages/cli/dist/folder/settings-record.js';
-import { openRepository } from '#packages/cli/dist/past/open-repository.js';
-import { sessionSecretFile } from '#packages/engine/dist/database/password-file.js';
-import { ForeignVoters } from '#packages/engine/dist/replication/trust/foreign-voters.js';
-import { passwordStateIn } from '#packages/engine/dist/sessions/session-passwords.js';
-import {
-  chainText,
-  readChainFile,
-  readHistoryRecord,
-} from '#packages/engine/dist/storage/index.js';
-import { filesIn } from '../../harness/paths.ts';
-import { freePort } from '../../harness/ports.ts';
-import { meerkatCommand, RunningProgram } from '../../harness/running-program.ts';
-import { type Config, ServerProcess } from '../../harness/server-process.ts';
-import { patienceMs, until } from '../../harness/until.ts';
+import { IndexFile } from '#packages/archive/src/history/index/index-file.ts';
+import { Installation } from '#packages/cli/src/commands/set-up/installation.ts';
+import { readMemberDirectory } from '#packages/cli/src/commands/set-up/member-directory.ts';
+import { accountName, readAccount } from '#packages/cli/src/folder/account-file.ts';
+import { memberWriter, newMembers, setMembers } from '#packages/cli/src/folder/change-ensemble.ts';
+import { InitFolder } from '#packages/cli/src/folder/init-folder.ts';
+import { readRevision } from '#packages/cli/src/folder/settings-record.ts';
+import { openRepository } from '#packages/cli/src/past/open-repository.ts';
+import { sessionSecretFile } from '#packages/engine/src/database/password-file.ts';
+import { ForeignVoters } from '#packages/engine/src/replication/trust/foreign-voters.ts';
+import { passwordStateIn } from '#packages/engine/src/sessions/session-passwords.ts';
+import { chainText, readChainFile, readHistoryRecord } from '#packages/engine/src/storage/index.ts';
 import { adminKeys } from '../../support/admin/admin-servers.ts';
 import { ArchiverProcess } from '../../support/archive/backup-commands.ts';
 import { drillEntries } from '../../support/archive/supervised-backup.ts';
 import { logFiles, newestLog } from '../../support/log-files.ts';
+import { filesIn } from '../../support/paths.ts';
+import { freePort } from '../../support/ports.ts';
+import { meerkatCommand, RunningProgram } from '../../support/running-program.ts';
+import { type Config, ServerProcess } from '../../support/server-process.ts';
 import {
   addressWithPorts,
   auditConfig,
@@ -76,6 +71,7 @@ import {
   type Znode,
 } from '../../support/stored-data.ts';
 import { storedReleases, unpackRelease } from '../../support/stored-releases.ts';
+import { patienceMs, until } from '../../support/until.ts';
 
 /*
  * The files of each release open whole in the present code. tests/capture/capture-release.ts has

@@ -2,9 +2,8 @@ import assert from 'node:assert/strict';
 import { readdirSync, readFileSync, statSync } from 'node:fs';
 import { dirname, join } from 'node:path';
 import { test } from 'node:test';
-import { runMeerkatOk } from '../../harness/meerkat.ts';
-import { filesIn, temporaryDirectory } from '../../harness/paths.ts';
-import { until } from '../../harness/until.ts';
+import { runMeerkatOk } from '../../support/meerkat.ts';
+import { filesIn, temporaryDirectory } from '../../support/paths.ts';
 import { doors, hidden, openVault } from '../../support/security/access/doors.ts';
 import {
   type Site,
@@ -14,6 +13,7 @@ import {
   startPlain,
   type Who,
 } from '../../support/security/access/sites.ts';
+import { until } from '../../support/until.ts';
 
 /*
  * The table of docs/reference/security.md: who gets through which door to the private znodes of an

@@ -12,8 +12,8 @@ import {
 import { tlsDialerOf } from '@meerkat/client';
 import { errorText, Secret } from '@meerkat/protocol';
 import { Revocation, TlsContext, type TlsSettings } from '@meerkat/security/tls';
-import { defaultTlsSettings } from '#packages/server/dist/configuration/settings/tls-defaults.js';
-import { peerTest } from '../../harness/peers.ts';
+import { defaultTlsSettings } from '#packages/server/src/configuration/settings/tls-defaults.ts';
+import { peerTest } from '../../support/peers.ts';
 import { chainRows } from '../../support/security/certificates/chain-rows.ts';
 import {
   clientOptionsOf,

@@ -2,11 +2,12 @@ import assert from 'node:assert/strict';
 import { cpSync, existsSync, readdirSync, readFileSync, statSync } from 'node:fs';
 import { dirname, join } from 'node:path';
 import { after, before, test } from 'node:test';
-import { runProgram } from '../../harness/child-processes.ts';
-import { runMeerkat } from '../../harness/meerkat.ts';
-import { meerkatPath, temporaryDirectory } from '../../harness/paths.ts';
-import { freePort } from '../../harness/ports.ts';
+import { runProgram } from '../../support/child-processes.ts';
+import { runMeerkat } from '../../support/meerkat.ts';
+import { temporaryDirectory } from '../../support/paths.ts';
+import { freePort } from '../../support/ports.ts';
 import { InitEnsemble } from '../../support/security/init-ensemble.ts';
+import { meerkatPath } from '../../support/shipped-command.ts';
 
 /* The rule for `--dry-run`, `--json` and exit codes, on the commands that change a folder. */
 

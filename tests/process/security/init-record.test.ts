@@ -3,7 +3,7 @@ import { cpSync, existsSync, readFileSync, rmSync, writeFileSync } from 'node:fs
 import { dirname, join } from 'node:path';
 import { after, before, test } from 'node:test';
 import { NoAuthError } from '@meerkat/client';
-import { runMeerkat, runMeerkatOk } from '../../harness/meerkat.ts';
+import { runMeerkat, runMeerkatOk } from '../../support/meerkat.ts';
 import { InitEnsemble } from '../../support/security/init-ensemble.ts';
 
 /* Copies of the folder of `meerkat init`, and the record in their ensemble. */

@@ -2,11 +2,11 @@ import assert from 'node:assert/strict';
 import { statSync } from 'node:fs';
 import { join } from 'node:path';
 import { test } from 'node:test';
-import { asRoot, nobody } from '../../harness/as-root.ts';
-import { runProgramOk } from '../../harness/child-processes.ts';
-import { temporaryDirectory } from '../../harness/paths.ts';
-import { freePort } from '../../harness/ports.ts';
-import { meerkatCommand, RunningProgram } from '../../harness/running-program.ts';
+import { asRoot, nobody } from '../../support/as-root.ts';
+import { runProgramOk } from '../../support/child-processes.ts';
+import { temporaryDirectory } from '../../support/paths.ts';
+import { freePort } from '../../support/ports.ts';
+import { meerkatCommand, RunningProgram } from '../../support/running-program.ts';
 
 test(
   'a server starts with open data of another user, names it, and closes it once it owns it',

@@ -1,7 +1,7 @@
 import { once } from 'node:events';
 import type { TestContext } from 'node:test';
-import { peerTest } from '../../harness/peers.ts';
-import { freePort } from '../../harness/ports.ts';
+import { peerTest } from '../../support/peers.ts';
+import { freePort } from '../../support/ports.ts';
 import { pki, TlsServer } from '../../support/security/tls-server.ts';
 
 /* A load balancer sends the PROXY protocol to a port. The log has to name it. */

@@ -3,7 +3,6 @@ import { cpSync, readFileSync, renameSync, rmSync } from 'node:fs';
 import { join } from 'node:path';
 import { after, before, test } from 'node:test';
 import { connect } from '@meerkat/client';
-import { until } from '../../harness/until.ts';
 import {
   admitsObserver,
   allDoors,
@@ -12,6 +11,7 @@ import {
   openDoors,
 } from '../../support/security/doors.ts';
 import { InitEnsemble } from '../../support/security/init-ensemble.ts';
+import { until } from '../../support/until.ts';
 
 /* Each test takes the keys of one machine or user away. */
 

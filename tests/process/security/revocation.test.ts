@@ -2,7 +2,7 @@ import assert from 'node:assert/strict';
 import { once } from 'node:events';
 import { appendFileSync, readFileSync } from 'node:fs';
 import type { TestContext } from 'node:test';
-import { peerTest } from '../../harness/peers.ts';
+import { peerTest } from '../../support/peers.ts';
 import { LoneLeader } from '../../support/security/lone-leader.ts';
 import { expired, TestAuthority } from '../../support/security/pki.ts';
 import { respond, serve, withList } from '../../support/security/revocation-sources.ts';

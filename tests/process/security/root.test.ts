@@ -2,13 +2,14 @@ import assert from 'node:assert/strict';
 import * as fs from 'node:fs';
 import { dirname, join } from 'node:path';
 import { type TestContext, test } from 'node:test';
-import { asRoot, nobody } from '../../harness/as-root.ts';
-import { type ProgramResult, runProgram, runProgramOk } from '../../harness/child-processes.ts';
-import { isServing } from '../../harness/four-letter-words.ts';
-import { meerkatPath, temporaryDirectory } from '../../harness/paths.ts';
-import { freePort } from '../../harness/ports.ts';
-import { RunningProgram } from '../../harness/running-program.ts';
-import { until } from '../../harness/until.ts';
+import { asRoot, nobody } from '../../support/as-root.ts';
+import { type ProgramResult, runProgram, runProgramOk } from '../../support/child-processes.ts';
+import { isServing } from '../../support/four-letter-words.ts';
+import { temporaryDirectory } from '../../support/paths.ts';
+import { freePort } from '../../support/ports.ts';
+import { RunningProgram } from '../../support/running-program.ts';
+import { meerkatPath } from '../../support/shipped-command.ts';
+import { until } from '../../support/until.ts';
 
 /* The user of the service changes the files of its member, and root then runs a command. */
 

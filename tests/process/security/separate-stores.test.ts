@@ -3,13 +3,13 @@ import { X509Certificate } from 'node:crypto';
 import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { createServer, type TLSSocket } from 'node:tls';
-import { runMeerkatOk } from '../../harness/meerkat.ts';
-import { temporaryDirectory } from '../../harness/paths.ts';
-import { peerTest } from '../../harness/peers.ts';
-import { until } from '../../harness/until.ts';
+import { runMeerkatOk } from '../../support/meerkat.ts';
+import { temporaryDirectory } from '../../support/paths.ts';
+import { peerTest } from '../../support/peers.ts';
 import { electionHello, LoneLeader, nextBytes } from '../../support/security/lone-leader.ts';
 import { expired, storePassword, TestAuthority } from '../../support/security/pki.ts';
 import { ask, pki, putFile, TlsServer } from '../../support/security/tls-server.ts';
+import { until } from '../../support/until.ts';
 
 /* The stores for one role: `server.trustStore` for accepting, `client.keyStore` for dialling. */
 

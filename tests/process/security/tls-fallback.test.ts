@@ -2,14 +2,14 @@ import assert from 'node:assert/strict';
 import { randomBytes } from 'node:crypto';
 import { connect as connectTls } from 'node:tls';
 import { connect } from '@meerkat/client';
-import { Ensemble } from '../../harness/ensemble.ts';
-import { peerTest } from '../../harness/peers.ts';
-import { freePort } from '../../harness/ports.ts';
-import { ServerProcess } from '../../harness/server-process.ts';
 import { adminKeys } from '../../support/admin/admin-servers.ts';
+import { Ensemble } from '../../support/ensemble.ts';
+import { peerTest } from '../../support/peers.ts';
+import { freePort } from '../../support/ports.ts';
 import { withoutHandlePart } from '../../support/security/lacking-node.ts';
 import { issueCertificates, untilLogged } from '../../support/security/secured-ensemble.ts';
 import { ask, pki } from '../../support/security/tls-server.ts';
+import { ServerProcess } from '../../support/server-process.ts';
 
 /* Servers on a Node.js that lacks private parts of its sockets. */
 

@@ -4,11 +4,11 @@ import { readFileSync } from 'node:fs';
 import { text } from 'node:stream/consumers';
 import type { TestContext } from 'node:test';
 import { connect, TLSSocket } from 'node:tls';
-import { serverLimits } from '#packages/server/dist/base/limits.js';
-import { peerTest } from '../../harness/peers.ts';
-import { freePort } from '../../harness/ports.ts';
-import { until } from '../../harness/until.ts';
+import { serverLimits } from '#packages/server/src/base/limits.ts';
+import { peerTest } from '../../support/peers.ts';
+import { freePort } from '../../support/ports.ts';
 import { ask, pki, putFile, TlsServer, watchWorkers } from '../../support/security/tls-server.ts';
+import { until } from '../../support/until.ts';
 
 /* TLS with no I/O thread, with several, and with failing ones. The other files use one. */
 

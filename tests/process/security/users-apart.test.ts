@@ -4,12 +4,12 @@ import { join } from 'node:path';
 import { after, before, test } from 'node:test';
 import { connect, creatorAllAcl, NoAuthError, parsePerms, type ZooKeeper } from '@meerkat/client';
 import { Mutex } from '@meerkat/client/recipes';
-import { runMeerkat, runMeerkatOk } from '../../harness/meerkat.ts';
-import { temporaryDirectory } from '../../harness/paths.ts';
-import { freePort } from '../../harness/ports.ts';
-import { RunningProgram } from '../../harness/running-program.ts';
-import { patienceMs, until } from '../../harness/until.ts';
 import { request } from '../../support/admin/http.ts';
+import { runMeerkat, runMeerkatOk } from '../../support/meerkat.ts';
+import { temporaryDirectory } from '../../support/paths.ts';
+import { freePort } from '../../support/ports.ts';
+import { RunningProgram } from '../../support/running-program.ts';
+import { patienceMs, until } from '../../support/until.ts';
 
 /* `orders` and `reports` are not confined. `billing` has /billing, and `shop` has /apps/shop. */
 

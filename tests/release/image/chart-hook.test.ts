@@ -3,14 +3,14 @@ import { once } from 'node:events';
 import { writeFileSync } from 'node:fs';
 import { createServer } from 'node:http';
 import { type TestContext, test } from 'node:test';
-import { runProgramOk } from '../../harness/child-processes.ts';
-import { temporaryDirectory } from '../../harness/paths.ts';
-import { peerTest } from '../../harness/peers.ts';
-import { freePort } from '../../harness/ports.ts';
-import { until } from '../../harness/until.ts';
-import { Daemon } from './support/daemon.ts';
-import { readDeployFile } from './support/image.ts';
-import { createHost } from './support/network.ts';
+import { runProgramOk } from '../../support/child-processes.ts';
+import { temporaryDirectory } from '../../support/paths.ts';
+import { peerTest } from '../../support/peers.ts';
+import { freePort } from '../../support/ports.ts';
+import { Daemon } from '../../support/release/image/daemon.ts';
+import { readDeployFile } from '../../support/release/image/image.ts';
+import { createHost } from '../../support/release/image/network.ts';
+import { until } from '../../support/until.ts';
 
 /* Runs the hook with which a pod of the chart waits for the permit to stop. */
 

@@ -1,12 +1,12 @@
 import assert from 'node:assert/strict';
 import { writeFileSync } from 'node:fs';
-import { runProgramOk } from '../../harness/child-processes.ts';
-import { temporaryDirectory } from '../../harness/paths.ts';
-import { until } from '../../harness/until.ts';
+import { runProgramOk } from '../../support/child-processes.ts';
 import { guide, guideValues } from '../../support/containers/engine.ts';
-import { condaTest, withCondaTools } from '../support/conda-tools.ts';
-import { startApiServer } from './support/api-server.ts';
-import { readDeployFile } from './support/image.ts';
+import { temporaryDirectory } from '../../support/paths.ts';
+import { condaTest, withCondaTools } from '../../support/release/conda-tools.ts';
+import { startApiServer } from '../../support/release/image/api-server.ts';
+import { readDeployFile } from '../../support/release/image/image.ts';
+import { until } from '../../support/until.ts';
 
 /* Checks the text of the Helm chart. The soak `containers` runs its pods. */
 

@@ -1,11 +1,11 @@
 import assert from 'node:assert/strict';
 import { chmodSync, chownSync, existsSync, readdirSync, writeFileSync } from 'node:fs';
 import type { TestContext } from 'node:test';
-import { runProgramOk } from '../../harness/child-processes.ts';
-import { peerTest } from '../../harness/peers.ts';
-import { Container } from './support/container.ts';
-import { image, imageRoot, readDeployFile } from './support/image.ts';
-import { createNetwork } from './support/network.ts';
+import { runProgramOk } from '../../support/child-processes.ts';
+import { peerTest } from '../../support/peers.ts';
+import { Container } from '../../support/release/image/container.ts';
+import { image, imageRoot, readDeployFile } from '../../support/release/image/image.ts';
+import { createNetwork } from '../../support/release/image/network.ts';
 
 /* Runs the file system of the image in namespaces, as Docker would. */
 

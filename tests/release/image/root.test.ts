@@ -1,10 +1,10 @@
 import assert from 'node:assert/strict';
 import * as fs from 'node:fs';
 import type { TestContext } from 'node:test';
-import { runProgramOk } from '../../harness/child-processes.ts';
-import { peerTest } from '../../harness/peers.ts';
-import { Container } from './support/container.ts';
-import { image, imageRoot } from './support/image.ts';
+import { runProgramOk } from '../../support/child-processes.ts';
+import { peerTest } from '../../support/peers.ts';
+import { Container } from '../../support/release/image/container.ts';
+import { image, imageRoot } from '../../support/release/image/image.ts';
 
 /* A container starts as root, and so do its health check and `docker exec`. */
 

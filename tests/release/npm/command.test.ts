@@ -1,11 +1,11 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { peerTest } from '../../harness/peers.ts';
 import { S3Service } from '../../support/archive/s3-service.ts';
-import { assertServes } from '../support/built-pages.ts';
-import { oldestNodePath } from './support/consumers.ts';
-import { assertRunsExample } from './support/embedding.ts';
-import { Project } from './support/project.ts';
+import { peerTest } from '../../support/peers.ts';
+import { assertServes } from '../../support/release/built-pages.ts';
+import { oldestNodePath } from '../../support/release/consumers.ts';
+import { assertRunsExample } from '../../support/release/embedding.ts';
+import { Project } from '../../support/release/project.ts';
 
 /* `npx meerkat` in a folder where nothing is installed, and the installed command. */
 

@@ -2,11 +2,11 @@ import assert from 'node:assert/strict';
 import { readdirSync, readFileSync, statSync } from 'node:fs';
 import { basename, join } from 'node:path';
 import { test } from 'node:test';
-import { repositoryRoot } from '../../harness/paths.ts';
-import { peerTest } from '../../harness/peers.ts';
-import { consumerPath } from './support/consumers.ts';
-import { Project } from './support/project.ts';
-import { releasedTarballs } from './support/registry.ts';
+import { repositoryRoot } from '../../support/paths.ts';
+import { peerTest } from '../../support/peers.ts';
+import { consumerPath } from '../../support/release/consumers.ts';
+import { Project } from '../../support/release/project.ts';
+import { releasedTarballs } from '../../support/release/registry.ts';
 
 /* The files and manifests of the npm packages. */
 

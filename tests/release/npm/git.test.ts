@@ -3,17 +3,17 @@ import { existsSync } from 'node:fs';
 import { join } from 'node:path';
 import { type TestContext, test } from 'node:test';
 import { pathToFileURL } from 'node:url';
-import { runProgramOk } from '../../harness/child-processes.ts';
-import { repositoryRoot, temporaryDirectory } from '../../harness/paths.ts';
+import { runProgramOk } from '../../support/child-processes.ts';
 import { scriptsOf } from '../../support/guides.ts';
-import { assertServes } from '../support/built-pages.ts';
+import { repositoryRoot, temporaryDirectory } from '../../support/paths.ts';
+import { assertServes } from '../../support/release/built-pages.ts';
 import {
   assertCompilesEmbedding,
   assertRunsExample,
   assertRunsGuide,
   assertRunsTestsOfManual,
-} from './support/embedding.ts';
-import { Project } from './support/project.ts';
+} from '../../support/release/embedding.ts';
+import { Project } from '../../support/release/project.ts';
 
 /* Installations of the last commit from its git address. Each of them builds Meerkat. */
 
@@ -49,6 +49,22 @@ test('npx runs the command without an installation', async (t) => {
   const project = await Project.create();
   await install(project, 'npx', '--yes', address, '--version');
   await assertWorks(t, project, [`npm_config_cache=${cache}`], ['npx', address]);
+});
+
+test('after npm pack, the programs in a clone import the sources again', async () => {
+  const cwd = temporaryDirectory('clone');
+  await runProgramOk('git', ['clone', '--quiet', repositoryRoot, cwd]);
+  const env = { npm_config_cache: cache };
+  const { stdout } = await runProgramOk('npm', ['pack', '--dry-run', '--json'], {
+    cwd,
+    env,
+    timeoutMs: 900_000,
+  });
+  assert.match(stdout, /\.build\/package\/client\/errors\.js/);
+  const isSource =
+    "(await import('meerkat/client')).connect === (await import('@meerkat/client')).connect";
+  const args = ['--input-type=module', '--eval', `console.log(${isSource})`];
+  assert.equal((await runProgramOk(process.execPath, args, { cwd })).stdout, 'true\n');
 });
 
 /** Unlike the commands of a project, this one uses the registry of this machine, for the build. */

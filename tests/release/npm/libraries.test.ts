@@ -3,11 +3,11 @@ import { join } from 'node:path';
 import { after, test } from 'node:test';
 import { TestEnsemble } from '@meerkat/testing';
 import { type BuildOptions, build } from 'esbuild';
-import { repositoryRoot, runnersPath, temporaryDirectory } from '../../harness/paths.ts';
-import { peerTest } from '../../harness/peers.ts';
-import { consumerPath, oldestNodePath } from './support/consumers.ts';
-import { assertCompilesEmbedding } from './support/embedding.ts';
-import { Project } from './support/project.ts';
+import { repositoryRoot, runnersPath, temporaryDirectory } from '../../support/paths.ts';
+import { peerTest } from '../../support/peers.ts';
+import { consumerPath, oldestNodePath } from '../../support/release/consumers.ts';
+import { assertCompilesEmbedding } from '../../support/release/embedding.ts';
+import { Project } from '../../support/release/project.ts';
 
 /* The installed client and test kit with runtimes, test runners, compilers and a bundler. */
 

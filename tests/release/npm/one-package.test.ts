@@ -2,10 +2,13 @@ import assert from 'node:assert/strict';
 import { join } from 'node:path';
 import { test } from 'node:test';
 import { buildSync } from 'esbuild';
-import { repositoryRoot, runnersPath } from '../../harness/paths.ts';
-import { peerTest } from '../../harness/peers.ts';
-import { assertCompilesEmbedding, assertRunsTestsOfManual } from './support/embedding.ts';
-import { Project } from './support/project.ts';
+import { repositoryRoot, runnersPath } from '../../support/paths.ts';
+import { peerTest } from '../../support/peers.ts';
+import {
+  assertCompilesEmbedding,
+  assertRunsTestsOfManual,
+} from '../../support/release/embedding.ts';
+import { Project } from '../../support/release/project.ts';
 
 /* A project that has only the package `meerkat`, and imports the names of the manual. */
 

@@ -3,12 +3,12 @@ import { writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { type TestContext, test } from 'node:test';
 import type { SignInState } from '@meerkat/api';
-import { temporaryDirectory } from '../../harness/paths.ts';
-import { peerTest } from '../../harness/peers.ts';
-import { freePort } from '../../harness/ports.ts';
 import { adminKeys, startAdminServer } from '../../support/admin/admin-servers.ts';
 import { ApiUser, accepted, refused } from '../../support/admin/api-user.ts';
 import { digestId } from '../../support/clients.ts';
+import { temporaryDirectory } from '../../support/paths.ts';
+import { peerTest } from '../../support/peers.ts';
+import { freePort } from '../../support/ports.ts';
 import { pki, TlsServer } from '../../support/security/tls-server.ts';
 
 test('enforce.auth admits only visitors with an identity of the required provider', async (t) => {

@@ -4,11 +4,11 @@ import { join } from 'node:path';
 import { test } from 'node:test';
 import type { ChangesPage, Znode } from '@meerkat/api';
 import { connect } from '@meerkat/client';
-import type { ServerProcess } from '../../harness/server-process.ts';
 import { startAdminEnsemble } from '../../support/admin/admin-servers.ts';
 import { ApiUser, accepted, refused } from '../../support/admin/api-user.ts';
 import { EventReader } from '../../support/admin/event-reader.ts';
 import { newestLog } from '../../support/log-files.ts';
+import type { ServerProcess } from '../../support/server-process.ts';
 
 test('the API of an ensemble shows each committed change, and no other', async (t) => {
   // The leader keeps its role while its followers are paused.

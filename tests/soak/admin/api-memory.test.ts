@@ -2,11 +2,11 @@ import assert from 'node:assert/strict';
 import { once } from 'node:events';
 import { after, test } from 'node:test';
 import type { ChangesPage, ChildrenPage, DeletePreview } from '@meerkat/api';
-import { until } from '../../harness/until.ts';
 import { startAdminServer } from '../../support/admin/admin-servers.ts';
 import { ApiUser, accepted, refused } from '../../support/admin/api-user.ts';
 import { openRaw } from '../../support/admin/raw-connection.ts';
 import { withClients } from '../../support/clients.ts';
+import { until } from '../../support/until.ts';
 
 const { server, url } = await startAdminServer({
   'admin.writes': 'open',

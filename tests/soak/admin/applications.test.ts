@@ -2,11 +2,11 @@ import assert from 'node:assert/strict';
 import { join } from 'node:path';
 import { test } from 'node:test';
 import type { LockList } from '@meerkat/api';
-import { runMeerkat } from '../../harness/meerkat.ts';
 import { startAdminServer } from '../../support/admin/admin-servers.ts';
 import { aclFor } from '../../support/admin/api-user.ts';
 import { applicationValues, electLeaders } from '../../support/admin/application-trees.ts';
 import { getApi, sessionKeys, superuser } from '../../support/admin/session-api.ts';
+import { runMeerkat } from '../../support/meerkat.ts';
 
 test('the tools understand the trees of Kafka, HBase, Solr and HDFS', async (suite) => {
   const { server, url } = await startAdminServer(sessionKeys);

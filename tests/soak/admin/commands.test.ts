@@ -3,14 +3,14 @@ import { readdirSync, readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { after, test } from 'node:test';
 import { connect } from '@meerkat/client';
-import { repositoryRoot } from '../../harness/paths.ts';
-import { peerTest } from '../../harness/peers.ts';
-import { until } from '../../harness/until.ts';
 import { startAdminEnsemble, startAdminServer } from '../../support/admin/admin-servers.ts';
 import { type RequestOptions, request } from '../../support/admin/http.ts';
 import { openRaw } from '../../support/admin/raw-connection.ts';
 import { asSuperuser, superuserKey } from '../../support/admin/superuser.ts';
 import { withClients } from '../../support/clients.ts';
+import { repositoryRoot } from '../../support/paths.ts';
+import { peerTest } from '../../support/peers.ts';
+import { until } from '../../support/until.ts';
 
 /* The recordings are the responses of ZooKeeper 3.8.0: of a standalone server whose only client
  * watches its ephemeral znode, and of a leader with one follower and one observer. */

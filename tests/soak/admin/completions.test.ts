@@ -1,10 +1,10 @@
 import assert from 'node:assert/strict';
 import { writeFileSync } from 'node:fs';
 import { join } from 'node:path';
-import { runProgramOk } from '../../harness/child-processes.ts';
-import { temporaryDirectory } from '../../harness/paths.ts';
-import { peerTest } from '../../harness/peers.ts';
 import { PseudoTerminal, pathWithMeerkat } from '../../support/admin/pseudo-terminal.ts';
+import { runProgramOk } from '../../support/child-processes.ts';
+import { temporaryDirectory } from '../../support/paths.ts';
+import { peerTest } from '../../support/peers.ts';
 
 const HOME = temporaryDirectory('completion');
 writeFileSync(join(HOME, 'zoo.cfg'), '');

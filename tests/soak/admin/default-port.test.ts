@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { isServing } from '../../harness/four-letter-words.ts';
 import { occupy, run } from '../../support/admin/default-server.ts';
+import { isServing } from '../../support/four-letter-words.ts';
 
 /* Not in the gate: other programs on the machine can take and release this port at any time. */
 

@@ -3,8 +3,6 @@ import { type TestContext, test } from 'node:test';
 import type { Cluster, SessionDetail, SessionList } from '@meerkat/api';
 import type { ZooKeeper } from '@meerkat/client';
 import { OpCode } from '@meerkat/protocol';
-import { peerTest } from '../../harness/peers.ts';
-import { until } from '../../harness/until.ts';
 import { type AdminEnsemble, startAdminEnsemble } from '../../support/admin/admin-servers.ts';
 import {
   deleteSession,
@@ -15,7 +13,9 @@ import {
   superuser,
   untilEnded,
 } from '../../support/admin/session-api.ts';
+import { peerTest } from '../../support/peers.ts';
 import { encodeRequest } from '../../support/requests.ts';
+import { until } from '../../support/until.ts';
 
 const config = { ...sessionKeys, syncLimit: 60, initLimit: 60 };
 

@@ -4,15 +4,16 @@ import { dirname, join } from 'node:path';
 import { after, before, type TestContext, test } from 'node:test';
 import { Mutex } from '@meerkat/client/recipes';
 import type { Command } from 'commander';
-import { runProgram } from '../../harness/child-processes.ts';
-import { runMeerkatOk } from '../../harness/meerkat.ts';
-import { meerkatPath, repositoryRoot, temporaryDirectory } from '../../harness/paths.ts';
-import { freePort } from '../../harness/ports.ts';
-import { RunningProgram } from '../../harness/running-program.ts';
-import { until } from '../../harness/until.ts';
 import { helpOf, programOf, visibleCommands } from '../../process/promises/surface/commands.ts';
+import { runProgram } from '../../support/child-processes.ts';
 import { examplesIn } from '../../support/help-examples.ts';
+import { runMeerkatOk } from '../../support/meerkat.ts';
+import { repositoryRoot, temporaryDirectory } from '../../support/paths.ts';
+import { freePort } from '../../support/ports.ts';
+import { RunningProgram } from '../../support/running-program.ts';
 import { InitEnsemble, memberIds } from '../../support/security/init-ensemble.ts';
+import { meerkatPath } from '../../support/shipped-command.ts';
+import { until } from '../../support/until.ts';
 
 /*
  * Runs every example of every `--help` in a shell, against one ensemble. Only the sample values in

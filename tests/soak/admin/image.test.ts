@@ -4,12 +4,12 @@ import { once } from 'node:events';
 import { cpSync, existsSync, mkdirSync, readFileSync, writeFileSync } from 'node:fs';
 import { dirname, join } from 'node:path';
 import type { TestContext } from 'node:test';
-import { runProgram, runProgramOk, track } from '../../harness/child-processes.ts';
-import { isServing } from '../../harness/four-letter-words.ts';
-import { repositoryRoot, temporaryDirectory } from '../../harness/paths.ts';
-import { peerTest, zooKeeperClassPath } from '../../harness/peers.ts';
-import { freePort } from '../../harness/ports.ts';
-import { until } from '../../harness/until.ts';
+import { runProgram, runProgramOk, track } from '../../support/child-processes.ts';
+import { isServing } from '../../support/four-letter-words.ts';
+import { repositoryRoot, temporaryDirectory } from '../../support/paths.ts';
+import { peerTest, zooKeeperClassPath } from '../../support/peers.ts';
+import { freePort } from '../../support/ports.ts';
+import { until } from '../../support/until.ts';
 
 /*
  * Runs the scripts of the image with the variables of the Dockerfile, without a container. Their

@@ -5,13 +5,13 @@ import { after, type TestContext, test } from 'node:test';
 import type { ChangesPage, Contender, Lock, LockList } from '@meerkat/api';
 import { creatorAllAcl } from '@meerkat/client';
 import { Mutex } from '@meerkat/client/recipes';
-import { javaArguments } from '../../harness/java-programs.ts';
-import { programsDirectory } from '../../harness/paths.ts';
-import { peerTest, pythonPath } from '../../harness/peers.ts';
-import { until } from '../../harness/until.ts';
 import { startAdminServer } from '../../support/admin/admin-servers.ts';
 import { getApi, openClient, sessionKeys } from '../../support/admin/session-api.ts';
+import { javaArguments } from '../../support/java-programs.ts';
 import { Partner } from '../../support/partner.ts';
+import { programsDirectory } from '../../support/paths.ts';
+import { peerTest, pythonPath } from '../../support/peers.ts';
+import { until } from '../../support/until.ts';
 
 /* Compares /locks with the clients to which the real libraries have granted their locks. */
 

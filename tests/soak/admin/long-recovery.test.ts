@@ -1,9 +1,9 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { until } from '../../harness/until.ts';
 import { startAdminServer } from '../../support/admin/admin-servers.ts';
 import { request } from '../../support/admin/http.ts';
 import { withClients } from '../../support/clients.ts';
+import { until } from '../../support/until.ts';
 
 test('a server is live during the whole recovery of a million znodes', async (t) => {
   const { server, url } = await startAdminServer({ forceSync: 'no' });

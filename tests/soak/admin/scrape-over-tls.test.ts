@@ -1,11 +1,12 @@
 import { cpSync, readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
-import { runProgramOk } from '../../harness/child-processes.ts';
-import { meerkatPath, repositoryRoot, temporaryDirectory } from '../../harness/paths.ts';
-import { peerTest } from '../../harness/peers.ts';
-import { freePort } from '../../harness/ports.ts';
-import { RunningProgram } from '../../harness/running-program.ts';
 import { startPrometheusIn } from '../../support/admin/prometheus.ts';
+import { runProgramOk } from '../../support/child-processes.ts';
+import { repositoryRoot, temporaryDirectory } from '../../support/paths.ts';
+import { peerTest } from '../../support/peers.ts';
+import { freePort } from '../../support/ports.ts';
+import { RunningProgram } from '../../support/running-program.ts';
+import { meerkatPath } from '../../support/shipped-command.ts';
 
 peerTest(
   'the sample configuration scrapes a member from meerkat init',

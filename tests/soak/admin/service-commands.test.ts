@@ -1,11 +1,11 @@
 import assert from 'node:assert/strict';
 import { cpSync } from 'node:fs';
 import { join } from 'node:path';
-import { repositoryRoot } from '../../harness/paths.ts';
-import { peerTest } from '../../harness/peers.ts';
-import { until } from '../../harness/until.ts';
 import { examplesIn } from '../../support/help-examples.ts';
 import { Machines, operator } from '../../support/journey/machines.ts';
+import { repositoryRoot } from '../../support/paths.ts';
+import { peerTest } from '../../support/peers.ts';
+import { until } from '../../support/until.ts';
 
 /* The commands that need a machine with systemd. The gate cannot run their examples to the end. */
 

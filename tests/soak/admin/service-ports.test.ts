@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict';
-import { peerTest } from '../../harness/peers.ts';
-import { until } from '../../harness/until.ts';
 import { Machines } from '../../support/journey/machines.ts';
+import { peerTest } from '../../support/peers.ts';
+import { until } from '../../support/until.ts';
 
 /* Commands without an address use ports 2181 and 8080, so they need a machine of their own. */
 

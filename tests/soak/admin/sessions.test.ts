@@ -14,8 +14,6 @@ import type {
 } from '@meerkat/api';
 import { creatorAllAcl } from '@meerkat/client';
 import { OpCode } from '@meerkat/protocol';
-import { track } from '../../harness/child-processes.ts';
-import { until } from '../../harness/until.ts';
 import { startAdminServer } from '../../support/admin/admin-servers.ts';
 import { request } from '../../support/admin/http.ts';
 import {
@@ -27,7 +25,9 @@ import {
   superuser,
   untilEnded,
 } from '../../support/admin/session-api.ts';
+import { track } from '../../support/child-processes.ts';
 import { encodeRequest } from '../../support/requests.ts';
+import { until } from '../../support/until.ts';
 
 const { server, url } = await startAdminServer(sessionKeys);
 after(() => server.stop());

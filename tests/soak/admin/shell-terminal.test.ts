@@ -1,12 +1,12 @@
 import assert from 'node:assert/strict';
 import type { TestContext } from 'node:test';
 import { connect } from '@meerkat/client';
-import { runProgram, runProgramOk } from '../../harness/child-processes.ts';
-import { meerkatPath } from '../../harness/paths.ts';
-import { peerTest } from '../../harness/peers.ts';
-import { ServerProcess } from '../../harness/server-process.ts';
 import { startAdminServer } from '../../support/admin/admin-servers.ts';
 import { PseudoTerminal } from '../../support/admin/pseudo-terminal.ts';
+import { runProgram, runProgramOk } from '../../support/child-processes.ts';
+import { peerTest } from '../../support/peers.ts';
+import { ServerProcess } from '../../support/server-process.ts';
+import { meerkatPath } from '../../support/shipped-command.ts';
 
 const [ctrlC, ctrlD] = ['\x03', '\x04'];
 /** An editor that reads one line from the terminal. */

@@ -1,9 +1,9 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { readConfigurationFile, silentLog, startServer } from '@meerkat/server';
-import { until } from '../../harness/until.ts';
 import { configure } from '../../support/admin/default-server.ts';
 import { request } from '../../support/admin/http.ts';
+import { until } from '../../support/until.ts';
 
 test('a thread is replaced only when it does not answer for a minute', async (t) => {
   t.mock.timers.enable({ apis: ['setInterval'] });

@@ -2,15 +2,15 @@ import assert from 'node:assert/strict';
 import { renameSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { connect } from '@meerkat/client';
-import { peerTest } from '../../harness/peers.ts';
-import type { ServerProcess } from '../../harness/server-process.ts';
-import { until } from '../../harness/until.ts';
 import { startAdminEnsemble } from '../../support/admin/admin-servers.ts';
 import { safeToStop, untilCluster, untilStopAnswer } from '../../support/admin/cluster-answers.ts';
 import { request } from '../../support/admin/http.ts';
 import type { Handicap } from '../../support/admin/slow-member.ts';
+import { peerTest } from '../../support/peers.ts';
+import type { ServerProcess } from '../../support/server-process.ts';
+import { until } from '../../support/until.ts';
 
-process.env.NODE_OPTIONS = `--import=${new URL('../../support/admin/slow-member.js', import.meta.url).href}`;
+process.env.NODE_OPTIONS = `--import=${new URL('../../support/admin/slow-member.ts', import.meta.url).href}`;
 
 peerTest('members that are slow or cut off are recognised', [], async (t) => {
   // With this syncLimit, a member that is cut off keeps its role until the end of the test.

@@ -2,10 +2,6 @@ import assert from 'node:assert/strict';
 import { after, test } from 'node:test';
 import type { Cluster, ErrorBody, LockList, SessionList } from '@meerkat/api';
 import { Mutex } from '@meerkat/client/recipes';
-import { runMeerkat } from '../../harness/meerkat.ts';
-import { peerTest } from '../../harness/peers.ts';
-import { freePort } from '../../harness/ports.ts';
-import { until } from '../../harness/until.ts';
 import { startAdminEnsemble, startAdminServer } from '../../support/admin/admin-servers.ts';
 import { PseudoTerminal } from '../../support/admin/pseudo-terminal.ts';
 import {
@@ -15,6 +11,10 @@ import {
   superuser,
   untilEnded,
 } from '../../support/admin/session-api.ts';
+import { runMeerkat } from '../../support/meerkat.ts';
+import { peerTest } from '../../support/peers.ts';
+import { freePort } from '../../support/ports.ts';
+import { until } from '../../support/until.ts';
 
 /* Tests `meerkat status`, `locks`, `sessions` and `top` as processes. */
 

@@ -1,8 +1,8 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import type { Command } from 'commander';
-import { repositoryRoot } from '../../harness/paths.ts';
 import { programOf, visibleCommands } from '../../process/promises/surface/commands.ts';
+import { repositoryRoot } from '../../support/paths.ts';
 import { type Line, testPairs } from '../../support/two-ensembles.ts';
 
 /** A change that cannot be repeated is a dry run, or names something that does not exist. */

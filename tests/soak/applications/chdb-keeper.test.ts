@@ -2,15 +2,15 @@ import assert from 'node:assert/strict';
 import { createServer } from 'node:http';
 import type { TestContext } from 'node:test';
 import { Perms } from '@meerkat/protocol';
-import { Ensemble } from '../../harness/ensemble.ts';
-import { peerTest } from '../../harness/peers.ts';
-import { listenOnLoopback } from '../../harness/ports.ts';
-import { until } from '../../harness/until.ts';
 import { type Query, withClickHouse } from '../../support/applications/clickhouse.ts';
 import { withClient } from '../../support/clients.ts';
 import { patientHold } from '../../support/counting-writers.ts';
+import { Ensemble } from '../../support/ensemble.ts';
+import { peerTest } from '../../support/peers.ts';
+import { listenOnLoopback } from '../../support/ports.ts';
 import { InitEnsemble, memberIds } from '../../support/security/init-ensemble.ts';
 import { assertSameTrees } from '../../support/trees.ts';
+import { until } from '../../support/until.ts';
 
 /* Tests Keeper's extensions with ClickHouse's own client, before and after the leader is killed. */
 

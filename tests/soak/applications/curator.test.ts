@@ -7,9 +7,6 @@ import {
   ServiceProvider,
   ServiceRegistration,
 } from '@meerkat/client/recipes';
-import { runProgram } from '../../harness/child-processes.ts';
-import { javaArguments } from '../../harness/java-programs.ts';
-import { until } from '../../harness/until.ts';
 import {
   type ApplicationTestOptions,
   applicationTest,
@@ -18,11 +15,14 @@ import { disturb } from '../../support/applications/disturbance.ts';
 import { applicationPatienceMs } from '../../support/applications/programs.ts';
 import { SteadyWork } from '../../support/applications/steady-work.ts';
 import { assertChecks } from '../../support/checks.ts';
+import { runProgram } from '../../support/child-processes.ts';
 import { withClient } from '../../support/clients.ts';
 import { curatorChecks } from '../../support/curator/curator-checks.ts';
 import { sharedRecipes } from '../../support/curator/shared-recipes.ts';
 import { shareServices, untilKnown } from '../../support/curator/shared-services.ts';
+import { javaArguments } from '../../support/java-programs.ts';
 import { Partner } from '../../support/partner.ts';
+import { until } from '../../support/until.ts';
 
 /* Tests Curator 5.9 with the programs that tests/soak/clients runs with Debian's older Curator. */
 

@@ -1,6 +1,4 @@
 import assert from 'node:assert/strict';
-import type { Ensemble } from '../../harness/ensemble.ts';
-import { until } from '../../harness/until.ts';
 import { applicationTest } from '../../support/applications/application-test.ts';
 import { disturb } from '../../support/applications/disturbance.ts';
 import {
@@ -10,7 +8,9 @@ import {
 } from '../../support/applications/dubbo-services.ts';
 import { SteadyWork } from '../../support/applications/steady-work.ts';
 import { withClient } from '../../support/clients.ts';
+import type { Ensemble } from '../../support/ensemble.ts';
 import { Partner } from '../../support/partner.ts';
+import { until } from '../../support/until.ts';
 
 /* Tests Dubbo's registry, configuration centre and metadata centre, while a consumer calls. */
 

@@ -1,5 +1,4 @@
 import assert from 'node:assert/strict';
-import { until } from '../../harness/until.ts';
 import { applicationTest } from '../../support/applications/application-test.ts';
 import { disturb } from '../../support/applications/disturbance.ts';
 import { type HBaseServer, startHBase } from '../../support/applications/hbase-cluster.ts';
@@ -7,6 +6,7 @@ import { assertNamed, withAdminServers } from '../../support/applications/named-
 import { jdkProgram, jvmArguments } from '../../support/applications/programs.ts';
 import { SteadyWork } from '../../support/applications/steady-work.ts';
 import { Partner } from '../../support/partner.ts';
+import { until } from '../../support/until.ts';
 
 /* Tests the failover of HBase's master and of a region server, while a client writes rows. */
 

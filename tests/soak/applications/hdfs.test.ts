@@ -1,5 +1,4 @@
 import assert from 'node:assert/strict';
-import type { Ensemble } from '../../harness/ensemble.ts';
 import { applicationTest } from '../../support/applications/application-test.ts';
 import { disturb } from '../../support/applications/disturbance.ts';
 import { HdfsCluster, type NameNodeId } from '../../support/applications/hdfs-cluster.ts';
@@ -7,6 +6,7 @@ import { assertNamed, withAdminServers } from '../../support/applications/named-
 import { jvmArguments } from '../../support/applications/programs.ts';
 import { SteadyWork } from '../../support/applications/steady-work.ts';
 import { withClient } from '../../support/clients.ts';
+import type { Ensemble } from '../../support/ensemble.ts';
 import { Partner } from '../../support/partner.ts';
 
 /* Tests the automatic failover of HDFS, while a client writes files. */

@@ -2,13 +2,13 @@ import assert from 'node:assert/strict';
 import { writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { NoAuthError } from '@meerkat/client';
-import type { Ensemble } from '../../harness/ensemble.ts';
-import { temporaryDirectory } from '../../harness/paths.ts';
-import { freePort } from '../../harness/ports.ts';
 import { applicationTest } from '../../support/applications/application-test.ts';
 import { disturb } from '../../support/applications/disturbance.ts';
 import { Kafka, type KafkaOptions, topic } from '../../support/applications/kafka.ts';
 import { withClient } from '../../support/clients.ts';
+import type { Ensemble } from '../../support/ensemble.ts';
+import { temporaryDirectory } from '../../support/paths.ts';
+import { freePort } from '../../support/ports.ts';
 import { storePassword } from '../../support/security/pki.ts';
 import { pki } from '../../support/security/tls-server.ts';
 

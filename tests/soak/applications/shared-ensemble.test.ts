@@ -2,15 +2,15 @@ import assert from 'node:assert/strict';
 import { join } from 'node:path';
 import type { CostList } from '@meerkat/api';
 import { NoAuthError } from '@meerkat/client';
-import { runMeerkat } from '../../harness/meerkat.ts';
-import { peerTest } from '../../harness/peers.ts';
-import { until } from '../../harness/until.ts';
 import { Abuser } from '../../support/applications/abuses.ts';
 import { Kafka } from '../../support/applications/kafka.ts';
 import { withSolr } from '../../support/applications/solr.ts';
 import { ownersOf } from '../../support/applications/znodes.ts';
 import { withClient } from '../../support/clients.ts';
+import { runMeerkat } from '../../support/meerkat.ts';
+import { peerTest } from '../../support/peers.ts';
 import { InitEnsemble, memberIds } from '../../support/security/init-ensemble.ts';
+import { until } from '../../support/until.ts';
 
 peerTest(
   'Kafka and Solr share a secure ensemble with a user that takes too much',

@@ -1,11 +1,11 @@
 import assert from 'node:assert/strict';
 import { appendFileSync, existsSync } from 'node:fs';
 import { join } from 'node:path';
-import { Ensemble } from '../../harness/ensemble.ts';
-import { runMeerkat } from '../../harness/meerkat.ts';
-import { peerTest } from '../../harness/peers.ts';
-import { until } from '../../harness/until.ts';
 import { connectFrom } from '../../support/console/sample-data.ts';
+import { Ensemble } from '../../support/ensemble.ts';
+import { runMeerkat } from '../../support/meerkat.ts';
+import { peerTest } from '../../support/peers.ts';
+import { until } from '../../support/until.ts';
 
 peerTest(
   'history names the user and the address of a write through a Java follower',

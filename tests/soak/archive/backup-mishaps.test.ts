@@ -1,11 +1,11 @@
 import assert from 'node:assert/strict';
 import { appendFileSync, cpSync, readdirSync, rmSync } from 'node:fs';
 import { basename, join } from 'node:path';
-import { peerTest } from '../../harness/peers.ts';
-import { withServer } from '../../harness/server-process.ts';
 import { ArchiverProcess } from '../../support/archive/backup-commands.ts';
 import { meerkat, refusal } from '../../support/archive/restore-commands.ts';
 import { withClient } from '../../support/clients.ts';
+import { peerTest } from '../../support/peers.ts';
+import { withServer } from '../../support/server-process.ts';
 
 peerTest(
   'the commands cope with missing and damaged files',

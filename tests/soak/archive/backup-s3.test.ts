@@ -5,7 +5,6 @@ import { join } from 'node:path';
 import { test } from 'node:test';
 import { listLogs, listSnapshots } from '@meerkat/engine';
 import { formatZxid } from '@meerkat/protocol';
-import { runMeerkatOk } from '../../harness/meerkat.ts';
 import { awsEnvironment } from '../../support/archive/aws-environment.ts';
 import { ArchiverProcess, backup, refusedBackup } from '../../support/archive/backup-commands.ts';
 import { reset, S3Service } from '../../support/archive/s3-service.ts';
@@ -15,6 +14,7 @@ import {
   fetchedDirectory,
   listedLines,
 } from '../../support/archive/stored-backup.ts';
+import { runMeerkatOk } from '../../support/meerkat.ts';
 import { treeOf } from '../../support/trees.ts';
 
 test('a store that is down beyond the spool and the logs gets a gap and a new full backup', async (t) => {

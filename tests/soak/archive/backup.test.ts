@@ -12,12 +12,7 @@ import { join } from 'node:path';
 import { test } from 'node:test';
 import { connect } from '@meerkat/client';
 import { formatZxid } from '@meerkat/protocol';
-import { openSource } from '#packages/cli/dist/past/open-source.js';
-import { Ensemble } from '../../harness/ensemble.ts';
-import { fourLetterWord } from '../../harness/four-letter-words.ts';
-import { runMeerkat, runMeerkatOk } from '../../harness/meerkat.ts';
-import { temporaryDirectory } from '../../harness/paths.ts';
-import { peerTest } from '../../harness/peers.ts';
+import { openSource } from '#packages/cli/src/past/open-source.ts';
 import { ArchiverProcess, backup, refusedBackup } from '../../support/archive/backup-commands.ts';
 import {
   connectedServer,
@@ -25,6 +20,11 @@ import {
   fetchedDirectory,
   listedLines,
 } from '../../support/archive/stored-backup.ts';
+import { Ensemble } from '../../support/ensemble.ts';
+import { fourLetterWord } from '../../support/four-letter-words.ts';
+import { runMeerkat, runMeerkatOk } from '../../support/meerkat.ts';
+import { temporaryDirectory } from '../../support/paths.ts';
+import { peerTest } from '../../support/peers.ts';
 import { InitEnsemble } from '../../support/security/init-ensemble.ts';
 import { dumpTree } from '../../support/tree-dump.ts';
 import { treeOf } from '../../support/trees.ts';

@@ -4,12 +4,13 @@ import { once } from 'node:events';
 import { closeSync, existsSync, openSync, readFileSync, symlinkSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { test } from 'node:test';
-import { track } from '../../harness/child-processes.ts';
-import { runMeerkat } from '../../harness/meerkat.ts';
-import { meerkatPath, temporaryDirectory } from '../../harness/paths.ts';
-import { until } from '../../harness/until.ts';
 import { meerkat, refusal } from '../../support/archive/restore-commands.ts';
 import { connectedServer, createZnodes } from '../../support/archive/stored-backup.ts';
+import { track } from '../../support/child-processes.ts';
+import { runMeerkat } from '../../support/meerkat.ts';
+import { temporaryDirectory } from '../../support/paths.ts';
+import { meerkatPath } from '../../support/shipped-command.ts';
+import { until } from '../../support/until.ts';
 
 /** Starts `meerkat` with its output on a full disk. */
 function startWithFullOutput(...args: string[]) {

@@ -12,18 +12,19 @@ import {
 import { join } from 'node:path';
 import { connect } from '@meerkat/client';
 import { asZxid } from '@meerkat/protocol';
-import { runProgram, track } from '../../harness/child-processes.ts';
-import { Ensemble } from '../../harness/ensemble.ts';
-import { runMeerkatOk } from '../../harness/meerkat.ts';
-import { meerkatPath, temporaryDirectory } from '../../harness/paths.ts';
-import { peerTest } from '../../harness/peers.ts';
-import { freePort } from '../../harness/ports.ts';
-import type { ServerProcess } from '../../harness/server-process.ts';
-import { until } from '../../harness/until.ts';
 import { backup } from '../../support/archive/backup-commands.ts';
 import { untilLogged } from '../../support/archive/edited-tree.ts';
 import { assertSameAsJava, type ToolRun } from '../../support/archive/java-file-tools.ts';
+import { runProgram, track } from '../../support/child-processes.ts';
+import { Ensemble } from '../../support/ensemble.ts';
+import { runMeerkatOk } from '../../support/meerkat.ts';
+import { temporaryDirectory } from '../../support/paths.ts';
+import { peerTest } from '../../support/peers.ts';
+import { freePort } from '../../support/ports.ts';
+import type { ServerProcess } from '../../support/server-process.ts';
+import { meerkatPath } from '../../support/shipped-command.ts';
 import { SlowDisk } from '../../support/slow-disk.ts';
+import { until } from '../../support/until.ts';
 
 async function enableAdminServer(member: ServerProcess): Promise<string> {
   const port = await freePort();

@@ -3,13 +3,13 @@ import { mkdirSync, renameSync, writeFileSync } from 'node:fs';
 import { createServer } from 'node:net';
 import { join } from 'node:path';
 import { test } from 'node:test';
-import { Ensemble } from '../../harness/ensemble.ts';
-import { runMeerkatOk } from '../../harness/meerkat.ts';
-import { temporaryDirectory } from '../../harness/paths.ts';
-import { freePort, listenOnLoopback } from '../../harness/ports.ts';
-import { ServerProcess } from '../../harness/server-process.ts';
 import { connectedServer } from '../../support/archive/stored-backup.ts';
 import { backupKeys, untilLine, writeAndStore } from '../../support/archive/supervised-backup.ts';
+import { Ensemble } from '../../support/ensemble.ts';
+import { runMeerkatOk } from '../../support/meerkat.ts';
+import { temporaryDirectory } from '../../support/paths.ts';
+import { freePort, listenOnLoopback } from '../../support/ports.ts';
+import { ServerProcess } from '../../support/server-process.ts';
 
 /** Returns a store that cannot be read until `repair` is called. */
 function brokenStore() {

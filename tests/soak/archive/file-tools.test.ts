@@ -3,10 +3,10 @@ import { cpSync, readdirSync, readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { test } from 'node:test';
 import { gzipSync } from 'node:zlib';
-import { runMeerkat } from '../../harness/meerkat.ts';
-import { repositoryRoot, temporaryDirectory } from '../../harness/paths.ts';
-import { peerTest } from '../../harness/peers.ts';
 import { assertSameAsJava } from '../../support/archive/java-file-tools.ts';
+import { runMeerkat } from '../../support/meerkat.ts';
+import { repositoryRoot, temporaryDirectory } from '../../support/paths.ts';
+import { peerTest } from '../../support/peers.ts';
 
 const golden = join(repositoryRoot, 'packages/engine/src/storage/testdata/java-3.8.0');
 const rolled = join(golden, 'rolled');

@@ -3,8 +3,8 @@ import { createHash } from 'node:crypto';
 import { join } from 'node:path';
 import { test } from 'node:test';
 import type { ZooKeeper } from '@meerkat/client';
-import { runMeerkatOk } from '../../harness/meerkat.ts';
 import { paste, printed } from '../../support/archive/pasted-commands.ts';
+import { runMeerkatOk } from '../../support/meerkat.ts';
 import { InitEnsemble } from '../../support/security/init-ensemble.ts';
 
 const parents = 500;

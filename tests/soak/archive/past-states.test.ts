@@ -11,11 +11,11 @@ import type {
   Znode,
 } from '@meerkat/api';
 import { connect, openAcl } from '@meerkat/client';
-import { until } from '../../harness/until.ts';
 import { startAdminServer } from '../../support/admin/admin-servers.ts';
 import { ApiUser, aclFor, refused } from '../../support/admin/api-user.ts';
 import { asSuperuser, superuserKey } from '../../support/admin/superuser.ts';
 import { connectFrom } from '../../support/console/sample-data.ts';
+import { until } from '../../support/until.ts';
 
 test('the HTTP API shows the tree as it was', async (suite) => {
   const config = { ...superuserKey, snapCount: 60, maxSessionTimeout: 60_000 };

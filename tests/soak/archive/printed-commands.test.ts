@@ -2,12 +2,12 @@ import assert from 'node:assert/strict';
 import { cpSync, mkdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { type TestContext, test } from 'node:test';
-import { runMeerkat, runMeerkatOk } from '../../harness/meerkat.ts';
-import { temporaryDirectory } from '../../harness/paths.ts';
-import { ServerProcess } from '../../harness/server-process.ts';
 import { machineWith, withoutDefaultPorts } from '../../support/admin/service-machine.ts';
 import { EditedTree, untilLogged } from '../../support/archive/edited-tree.ts';
 import { awkwardName, paste, printed } from '../../support/archive/pasted-commands.ts';
+import { runMeerkat, runMeerkatOk } from '../../support/meerkat.ts';
+import { temporaryDirectory } from '../../support/paths.ts';
+import { ServerProcess } from '../../support/server-process.ts';
 
 /** Starts a server, and names an encrypted store. All paths need quotes. */
 async function setUp(t: TestContext) {

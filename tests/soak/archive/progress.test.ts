@@ -1,10 +1,10 @@
 import assert from 'node:assert/strict';
 import { join } from 'node:path';
-import { temporaryDirectory } from '../../harness/paths.ts';
-import { peerTest } from '../../harness/peers.ts';
-import { ServerProcess } from '../../harness/server-process.ts';
 import { PseudoTerminal } from '../../support/admin/pseudo-terminal.ts';
 import { withClient } from '../../support/clients.ts';
+import { temporaryDirectory } from '../../support/paths.ts';
+import { peerTest } from '../../support/peers.ts';
+import { ServerProcess } from '../../support/server-process.ts';
 
 peerTest(
   'long commands show their phases at a terminal, and none in a pipe',

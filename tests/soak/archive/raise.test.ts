@@ -1,10 +1,10 @@
 import assert from 'node:assert/strict';
 import { MarshallingError } from '@meerkat/client';
-import { Ensemble } from '../../harness/ensemble.ts';
-import { peerTest } from '../../harness/peers.ts';
-import type { ServerProcess } from '../../harness/server-process.ts';
 import { superuserKey } from '../../support/admin/superuser.ts';
 import { EditedTree } from '../../support/archive/edited-tree.ts';
+import { Ensemble } from '../../support/ensemble.ts';
+import { peerTest } from '../../support/peers.ts';
+import type { ServerProcess } from '../../support/server-process.ts';
 
 const config = { ...superuserKey, syncLimit: 60, initLimit: 60 };
 

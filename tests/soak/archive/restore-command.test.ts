@@ -2,13 +2,13 @@ import assert from 'node:assert/strict';
 import { copyFileSync, existsSync, readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { formatZxid } from '@meerkat/protocol';
-import { Ensemble } from '../../harness/ensemble.ts';
-import { filesIn, temporaryDirectory } from '../../harness/paths.ts';
-import { peerTest } from '../../harness/peers.ts';
-import { withServer } from '../../harness/server-process.ts';
 import { ArchiverProcess } from '../../support/archive/backup-commands.ts';
 import { meerkat, printedOptions, refusal } from '../../support/archive/restore-commands.ts';
 import { withClient } from '../../support/clients.ts';
+import { Ensemble } from '../../support/ensemble.ts';
+import { filesIn, temporaryDirectory } from '../../support/paths.ts';
+import { peerTest } from '../../support/peers.ts';
+import { withServer } from '../../support/server-process.ts';
 
 function contentOf(folder: string): Map<string, Buffer> {
   const paths = filesIn(folder).map((name) => join(folder, name));

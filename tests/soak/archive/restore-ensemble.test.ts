@@ -3,15 +3,15 @@ import { existsSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import type { TestContext } from 'node:test';
 import { asZxid, formatZxid } from '@meerkat/protocol';
-import { Ensemble } from '../../harness/ensemble.ts';
-import { javaArguments } from '../../harness/java-programs.ts';
-import { programsDirectory, temporaryDirectory } from '../../harness/paths.ts';
-import { peerTest, pythonPath } from '../../harness/peers.ts';
-import { inTime } from '../../harness/until.ts';
 import { untilLogged } from '../../support/archive/edited-tree.ts';
 import { meerkat, printedOptions, refusal } from '../../support/archive/restore-commands.ts';
 import { withClient } from '../../support/clients.ts';
+import { Ensemble } from '../../support/ensemble.ts';
+import { javaArguments } from '../../support/java-programs.ts';
 import { Partner } from '../../support/partner.ts';
+import { programsDirectory, temporaryDirectory } from '../../support/paths.ts';
+import { peerTest, pythonPath } from '../../support/peers.ts';
+import { inTime } from '../../support/until.ts';
 
 /** A member can apply a transaction before its own log has it. */
 async function untilAllLogged(ensemble: Ensemble): Promise<void> {

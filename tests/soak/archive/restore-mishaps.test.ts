@@ -3,12 +3,12 @@ import { cpSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { test } from 'node:test';
 import { formatZxid } from '@meerkat/protocol';
-import { runMeerkat } from '../../harness/meerkat.ts';
-import { temporaryDirectory } from '../../harness/paths.ts';
-import { withServer } from '../../harness/server-process.ts';
 import { meerkat, refusal } from '../../support/archive/restore-commands.ts';
 import { createZnodes } from '../../support/archive/stored-backup.ts';
 import { withClient } from '../../support/clients.ts';
+import { runMeerkat } from '../../support/meerkat.ts';
+import { temporaryDirectory } from '../../support/paths.ts';
+import { withServer } from '../../support/server-process.ts';
 
 /** Returns the zoo.cfg of a server that has no files. */
 function newMachine(): string {

@@ -1,8 +1,6 @@
 import assert from 'node:assert/strict';
 import { randomBytes } from 'node:crypto';
 import { after } from 'node:test';
-import { runMeerkatOk } from '../../harness/meerkat.ts';
-import { condaTest } from '../../release/support/conda-tools.ts';
 import { type Environment, openBucket } from '../../support/archive/aws-environment.ts';
 import { ArchiverProcess, backup } from '../../support/archive/backup-commands.ts';
 import { replaceDns } from '../../support/archive/loopback-names.ts';
@@ -18,6 +16,8 @@ import {
   createZnodes,
   fetchedDirectory,
 } from '../../support/archive/stored-backup.ts';
+import { runMeerkatOk } from '../../support/meerkat.ts';
+import { condaTest } from '../../support/release/conda-tools.ts';
 import { treeOf } from '../../support/trees.ts';
 
 let started: Promise<SeaweedFs> | undefined;

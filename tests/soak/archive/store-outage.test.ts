@@ -5,11 +5,11 @@ import { join } from 'node:path';
 import { type TestContext, test } from 'node:test';
 import { readStatus } from '@meerkat/archive/member-files';
 import { connect } from '@meerkat/client';
-import { temporaryDirectory } from '../../harness/paths.ts';
-import type { ServerProcess } from '../../harness/server-process.ts';
-import { until } from '../../harness/until.ts';
 import { connectedServer, createZnodes } from '../../support/archive/stored-backup.ts';
 import { backupKeys, untilStored, writeAndStore } from '../../support/archive/supervised-backup.ts';
+import { temporaryDirectory } from '../../support/paths.ts';
+import type { ServerProcess } from '../../support/server-process.ts';
+import { until } from '../../support/until.ts';
 
 async function backedUpServer(t: TestContext) {
   const store = temporaryDirectory('store');

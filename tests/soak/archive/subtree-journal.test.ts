@@ -14,11 +14,11 @@ import {
   Written,
   writeParts,
 } from '@meerkat/subtree';
-import { findProgressPlace } from '#packages/subtree/dist/apply/progress-znode.js';
-import { recordingSender } from '#packages/subtree/dist/apply/record-parts.js';
-import { ServerProcess } from '../../harness/server-process.ts';
+import { findProgressPlace } from '#packages/subtree/src/apply/progress-znode.ts';
+import { recordingSender } from '#packages/subtree/src/apply/record-parts.ts';
 import { superuserKey } from '../../support/admin/superuser.ts';
 import { EditedTree, problems } from '../../support/archive/edited-tree.ts';
+import { ServerProcess } from '../../support/server-process.ts';
 
 const server = await ServerProcess.start({
   target: 'meerkat',

@@ -2,10 +2,10 @@ import assert from 'node:assert/strict';
 import { after, test } from 'node:test';
 import { subtreeAt } from '@meerkat/archive';
 import { type Acl, creatorAllAcl, openAcl, parsePerms } from '@meerkat/client';
-import { openSource } from '#packages/cli/dist/past/open-source.js';
-import { ServerProcess } from '../../harness/server-process.ts';
+import { openSource } from '#packages/cli/src/past/open-source.ts';
 import { superuserKey } from '../../support/admin/superuser.ts';
 import { EditedTree, problems } from '../../support/archive/edited-tree.ts';
+import { ServerProcess } from '../../support/server-process.ts';
 
 const config = {
   ...superuserKey,

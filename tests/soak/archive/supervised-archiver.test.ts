@@ -5,10 +5,6 @@ import { join } from 'node:path';
 import { test } from 'node:test';
 import type { Cluster } from '@meerkat/api';
 import { readStatus } from '@meerkat/archive/member-files';
-import { runMeerkat, runMeerkatOk } from '../../harness/meerkat.ts';
-import { temporaryDirectory } from '../../harness/paths.ts';
-import type { ServerProcess } from '../../harness/server-process.ts';
-import { until } from '../../harness/until.ts';
 import { request } from '../../support/admin/http.ts';
 import { ArchiverProcess, backup, refusedBackup } from '../../support/archive/backup-commands.ts';
 import { S3Service } from '../../support/archive/s3-service.ts';
@@ -30,7 +26,11 @@ import {
   watchedServer,
   writeAndStore,
 } from '../../support/archive/supervised-backup.ts';
+import { runMeerkat, runMeerkatOk } from '../../support/meerkat.ts';
+import { temporaryDirectory } from '../../support/paths.ts';
+import type { ServerProcess } from '../../support/server-process.ts';
 import { treeOf } from '../../support/trees.ts';
+import { until } from '../../support/until.ts';
 
 const linux = { skip: process.platform !== 'linux' && 'reads /proc' };
 

@@ -15,11 +15,6 @@ import { test } from 'node:test';
 import type { Cluster } from '@meerkat/api';
 import { readIdentity } from '@meerkat/archive/member-files';
 import { connect } from '@meerkat/client';
-import { Ensemble } from '../../harness/ensemble.ts';
-import { runMeerkat, runMeerkatOk } from '../../harness/meerkat.ts';
-import { temporaryDirectory } from '../../harness/paths.ts';
-import type { ServerProcess } from '../../harness/server-process.ts';
-import { until } from '../../harness/until.ts';
 import { startAdminEnsemble } from '../../support/admin/admin-servers.ts';
 import { backup } from '../../support/archive/backup-commands.ts';
 import { listedLines } from '../../support/archive/stored-backup.ts';
@@ -31,7 +26,12 @@ import {
   untilLine,
   writeAndStore,
 } from '../../support/archive/supervised-backup.ts';
+import { Ensemble } from '../../support/ensemble.ts';
+import { runMeerkat, runMeerkatOk } from '../../support/meerkat.ts';
+import { temporaryDirectory } from '../../support/paths.ts';
 import { InitEnsemble } from '../../support/security/init-ensemble.ts';
+import type { ServerProcess } from '../../support/server-process.ts';
+import { until } from '../../support/until.ts';
 
 const voters = ['meerkat', 'meerkat', 'meerkat'] as const;
 

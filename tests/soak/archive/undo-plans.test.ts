@@ -1,9 +1,9 @@
 import assert from 'node:assert/strict';
 import { after, test } from 'node:test';
 import { creatorAllAcl, openAcl } from '@meerkat/client';
-import { ServerProcess } from '../../harness/server-process.ts';
 import { superuserKey } from '../../support/admin/superuser.ts';
 import { EditedTree, problems } from '../../support/archive/edited-tree.ts';
+import { ServerProcess } from '../../support/server-process.ts';
 
 const server = await ServerProcess.start({ target: 'meerkat', config: superuserKey });
 const root = await EditedTree.open(server);

@@ -1,11 +1,11 @@
 import assert from 'node:assert/strict';
 import { appendFileSync } from 'node:fs';
 import { connect } from '@meerkat/client';
-import { Ensemble } from '../../harness/ensemble.ts';
-import { javaArguments } from '../../harness/java-programs.ts';
-import { peerTest } from '../../harness/peers.ts';
-import type { ServerProcess } from '../../harness/server-process.ts';
+import { Ensemble } from '../../support/ensemble.ts';
+import { javaArguments } from '../../support/java-programs.ts';
 import { Partner } from '../../support/partner.ts';
+import { peerTest } from '../../support/peers.ts';
+import type { ServerProcess } from '../../support/server-process.ts';
 
 const sessionTimeoutMs = 600_000;
 

@@ -6,16 +6,16 @@ import { parseSegment, segmentReader } from '@meerkat/archive';
 import { connect } from '@meerkat/client';
 import { fileHeaderBytes } from '@meerkat/engine';
 import { formatZxid } from '@meerkat/protocol';
-import { Ensemble } from '../../harness/ensemble.ts';
-import { runMeerkat } from '../../harness/meerkat.ts';
-import { temporaryDirectory } from '../../harness/paths.ts';
-import { freePort } from '../../harness/ports.ts';
-import { type Config, ServerProcess } from '../../harness/server-process.ts';
 import { ApiUser, refused } from '../../support/admin/api-user.ts';
 import { ArchiverProcess } from '../../support/archive/backup-commands.ts';
 import { meerkat, refusal } from '../../support/archive/restore-commands.ts';
 import { connectedServer, createZnodes } from '../../support/archive/stored-backup.ts';
 import { withClient } from '../../support/clients.ts';
+import { Ensemble } from '../../support/ensemble.ts';
+import { runMeerkat } from '../../support/meerkat.ts';
+import { temporaryDirectory } from '../../support/paths.ts';
+import { freePort } from '../../support/ports.ts';
+import { type Config, ServerProcess } from '../../support/server-process.ts';
 
 const run = (...args: string[]) => runMeerkat(args);
 

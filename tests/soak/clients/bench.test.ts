@@ -1,9 +1,9 @@
 import assert from 'node:assert/strict';
-import { Ensemble } from '../../harness/ensemble.ts';
-import { runMeerkatOk } from '../../harness/meerkat.ts';
-import { peerTest } from '../../harness/peers.ts';
-import { peersOf } from '../../harness/server-process.ts';
 import { withClient } from '../../support/clients.ts';
+import { Ensemble } from '../../support/ensemble.ts';
+import { runMeerkatOk } from '../../support/meerkat.ts';
+import { peerTest } from '../../support/peers.ts';
+import { peersOf } from '../../support/server-process.ts';
 
 for (const target of ['java', 'meerkat'] as const) {
   peerTest(

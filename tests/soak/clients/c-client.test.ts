@@ -1,9 +1,9 @@
 import { join } from 'node:path';
-import { runProgram, runProgramOk } from '../../harness/child-processes.ts';
-import { programsDirectory, temporaryDirectory } from '../../harness/paths.ts';
-import { peerTest } from '../../harness/peers.ts';
-import { withServer } from '../../harness/server-process.ts';
 import { assertChecks } from '../../support/checks.ts';
+import { runProgram, runProgramOk } from '../../support/child-processes.ts';
+import { programsDirectory, temporaryDirectory } from '../../support/paths.ts';
+import { peerTest } from '../../support/peers.ts';
+import { withServer } from '../../support/server-process.ts';
 
 /* ZooKeeper's C client, libzookeeper_mt. */
 

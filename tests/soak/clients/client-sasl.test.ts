@@ -2,10 +2,10 @@ import assert from 'node:assert/strict';
 import { writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { AuthFailedError, connect, NoAuthError, SaslError, type ZooKeeper } from '@meerkat/client';
-import { temporaryDirectory } from '../../harness/paths.ts';
-import { type PeerName, peerTest } from '../../harness/peers.ts';
-import { type ServerProcess, withServer } from '../../harness/server-process.ts';
 import { withClient } from '../../support/clients.ts';
+import { temporaryDirectory } from '../../support/paths.ts';
+import { type PeerName, peerTest } from '../../support/peers.ts';
+import { type ServerProcess, withServer } from '../../support/server-process.ts';
 
 /*
  * Tests the client's SASL authentication (DIGEST-MD5) with a Java server, which reads its users

@@ -3,12 +3,12 @@ import { writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { before } from 'node:test';
 import { connect, NoAuthError, type TlsOptions, type ZooKeeper } from '@meerkat/client';
-import { runProgramOk } from '../../harness/child-processes.ts';
-import { temporaryDirectory } from '../../harness/paths.ts';
-import { hasPeer, type PeerName, peerTest } from '../../harness/peers.ts';
-import { freePort, isListening } from '../../harness/ports.ts';
-import { type ServerProcess, withServer } from '../../harness/server-process.ts';
-import { until } from '../../harness/until.ts';
+import { runProgramOk } from '../../support/child-processes.ts';
+import { temporaryDirectory } from '../../support/paths.ts';
+import { hasPeer, type PeerName, peerTest } from '../../support/peers.ts';
+import { freePort, isListening } from '../../support/ports.ts';
+import { type ServerProcess, withServer } from '../../support/server-process.ts';
+import { until } from '../../support/until.ts';
 
 /*
  * Tests the client's TLS with the secureClientPort of a Java server: trust stores and client

@@ -2,10 +2,10 @@ import assert from 'node:assert/strict';
 import { join } from 'node:path';
 import { connect, fileStore, open } from '@meerkat/client';
 import { ConfigCenter, type StandardSchema } from '@meerkat/client/recipes';
-import { temporaryDirectory } from '../../harness/paths.ts';
-import { peerTest } from '../../harness/peers.ts';
-import { serverPeers as peers, withServer } from '../../harness/server-process.ts';
 import { withClients } from '../../support/clients.ts';
+import { temporaryDirectory } from '../../support/paths.ts';
+import { peerTest } from '../../support/peers.ts';
+import { serverPeers as peers, withServer } from '../../support/server-process.ts';
 
 /* Tests the configuration centre with both servers and a local fallback file. */
 

@@ -1,9 +1,9 @@
-import { runProgram } from '../../harness/child-processes.ts';
-import { javaArguments } from '../../harness/java-programs.ts';
-import { peerTest } from '../../harness/peers.ts';
-import { withServer } from '../../harness/server-process.ts';
 import { assertChecks } from '../../support/checks.ts';
+import { runProgram } from '../../support/child-processes.ts';
 import { curatorChecks } from '../../support/curator/curator-checks.ts';
+import { javaArguments } from '../../support/java-programs.ts';
+import { peerTest } from '../../support/peers.ts';
+import { withServer } from '../../support/server-process.ts';
 
 /* Tests the recipes of Curator with two clients on one server. */
 

@@ -2,11 +2,11 @@ import assert from 'node:assert/strict';
 import { existsSync, readdirSync, readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { test } from 'node:test';
-import { runProgramOk } from '../../harness/child-processes.ts';
-import { repositoryRoot } from '../../harness/paths.ts';
-import { type PeerName, peerTest } from '../../harness/peers.ts';
-import { defaultTarget, serverPeers, withServer } from '../../harness/server-process.ts';
+import { runProgramOk } from '../../support/child-processes.ts';
 import { withClient } from '../../support/clients.ts';
+import { repositoryRoot } from '../../support/paths.ts';
+import { type PeerName, peerTest } from '../../support/peers.ts';
+import { defaultTarget, serverPeers, withServer } from '../../support/server-process.ts';
 
 /*
  * Runs the programs in examples/, each with its own Meerkat server, or on a Java server with
@@ -58,22 +58,19 @@ peerTest('an example deletes its znodes on an existing server', serverPeers, () 
   }),
 );
 
-test('every example is listed and has a start command', () => {
+test('every example is listed, and its page says how to run it', () => {
   const list = readFileSync(join(folder, 'README.md'), 'utf8');
   const names = readdirSync(folder).filter((name) => existsSync(join(folder, name, 'main.ts')));
   assert.deepEqual(names.sort(), examples.map(({ name }) => name).sort());
   for (const name of names) {
     assert.ok(list.includes(`(${name}/README.md)`), name);
-    const { scripts } = JSON.parse(readFileSync(join(folder, name, 'package.json'), 'utf8')) as {
-      scripts: { start: string };
-    };
-    assert.equal(scripts.start, `node ../../tools/start/example.mjs ${name}`);
+    assert.match(readFileSync(join(folder, name, 'README.md'), 'utf8'), /^node main\.ts$/m, name);
   }
 });
 
 /** Runs an example and returns its output. */
 async function run(name: string, zkConnect: string): Promise<string> {
-  const program = join(folder, 'dist', name, 'main.js');
+  const program = join(folder, name, 'main.ts');
   const options = { env: { ZK_CONNECT: zkConnect }, timeoutMs: 100_000 };
   const { stdout, stderr } = await runProgramOk(process.execPath, [program], options);
   return stdout + stderr;

@@ -1,10 +1,10 @@
 import assert from 'node:assert/strict';
 import { join } from 'node:path';
-import { runProgram } from '../../harness/child-processes.ts';
-import { programsDirectory } from '../../harness/paths.ts';
-import { peerTest, pythonPath } from '../../harness/peers.ts';
-import { withServer } from '../../harness/server-process.ts';
 import { assertChecks } from '../../support/checks.ts';
+import { runProgram } from '../../support/child-processes.ts';
+import { programsDirectory } from '../../support/paths.ts';
+import { peerTest, pythonPath } from '../../support/peers.ts';
+import { withServer } from '../../support/server-process.ts';
 
 /* Tests the Python client kazoo and its recipes with two clients on one server. */
 

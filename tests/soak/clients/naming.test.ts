@@ -6,9 +6,9 @@ import {
   SnowflakeIds,
   WorkerId,
 } from '@meerkat/client/recipes';
-import { peerTest } from '../../harness/peers.ts';
-import { serverPeers as peers, withServer } from '../../harness/server-process.ts';
 import { withClients } from '../../support/clients.ts';
+import { peerTest } from '../../support/peers.ts';
+import { serverPeers as peers, withServer } from '../../support/server-process.ts';
 
 /* Tests generated ids and names with several concurrent clients on both servers. */
 

@@ -1,7 +1,7 @@
-import { nodePorts } from '#packages/client/dist/node/node-ports.js';
-import { assertRule, rules } from '#packages/client/dist/testing/contract/rules.js';
-import { peerTest } from '../../harness/peers.ts';
-import { peersOf, withServer } from '../../harness/server-process.ts';
+import { nodePorts } from '#packages/client/src/node/node-ports.ts';
+import { assertRule, rules } from '#packages/client/src/testing/contract/rules.ts';
+import { peerTest } from '../../support/peers.ts';
+import { peersOf, withServer } from '../../support/server-process.ts';
 
 /* The rules of `client/recipes/contract.test.ts`, with ZooKeeper as the server. */
 

@@ -1,9 +1,9 @@
-import { javaArguments } from '../../harness/java-programs.ts';
-import { type PeerName, peerTest } from '../../harness/peers.ts';
-import { withServer } from '../../harness/server-process.ts';
 import { withClients } from '../../support/clients.ts';
 import { sharedRecipes } from '../../support/curator/shared-recipes.ts';
+import { javaArguments } from '../../support/java-programs.ts';
 import { Partner } from '../../support/partner.ts';
+import { type PeerName, peerTest } from '../../support/peers.ts';
+import { withServer } from '../../support/server-process.ts';
 
 /* Tests that our recipes and Curator's are compatible on the same znodes. */
 

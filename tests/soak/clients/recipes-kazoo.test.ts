@@ -1,11 +1,11 @@
 import assert from 'node:assert/strict';
 import { join } from 'node:path';
 import { Mutex } from '@meerkat/client/recipes';
-import { programsDirectory } from '../../harness/paths.ts';
-import { peerTest, pythonPath } from '../../harness/peers.ts';
-import { withServer } from '../../harness/server-process.ts';
 import { withClients } from '../../support/clients.ts';
 import { Partner } from '../../support/partner.ts';
+import { programsDirectory } from '../../support/paths.ts';
+import { peerTest, pythonPath } from '../../support/peers.ts';
+import { withServer } from '../../support/server-process.ts';
 
 /* Tests that our mutex and kazoo's lock are compatible on the same znodes. */
 

@@ -10,9 +10,9 @@ import {
   reconfigured,
 } from '@meerkat/engine';
 import { errorName } from '@meerkat/protocol';
-import { peerTest } from '../../harness/peers.ts';
-import { freePort } from '../../harness/ports.ts';
-import { ServerProcess } from '../../harness/server-process.ts';
+import { peerTest } from '../../support/peers.ts';
+import { freePort } from '../../support/ports.ts';
+import { ServerProcess } from '../../support/server-process.ts';
 
 /*
  * Sends valid and invalid reconfigurations to a Java ensemble of one server. Our rules, applied to

@@ -1,9 +1,9 @@
 import assert from 'node:assert/strict';
 import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
-import { runProgram } from '../../harness/child-processes.ts';
-import { runnersPath, temporaryDirectory } from '../../harness/paths.ts';
-import { peerTest } from '../../harness/peers.ts';
+import { runProgram } from '../../support/child-processes.ts';
+import { runnersPath, temporaryDirectory } from '../../support/paths.ts';
+import { peerTest } from '../../support/peers.ts';
 
 /* Runs `tests/runners/kit.mjs` with other test runners than node:test. */
 

@@ -1,11 +1,11 @@
 import assert from 'node:assert/strict';
 import { leastLoaded, ServiceProvider, ServiceRegistration, uriOf } from '@meerkat/client/recipes';
-import { javaArguments } from '../../harness/java-programs.ts';
-import { type PeerName, peerTest } from '../../harness/peers.ts';
-import { serverPeers, withServer } from '../../harness/server-process.ts';
 import { withClients } from '../../support/clients.ts';
 import { shareServices, untilKnown } from '../../support/curator/shared-services.ts';
+import { javaArguments } from '../../support/java-programs.ts';
 import { Partner } from '../../support/partner.ts';
+import { type PeerName, peerTest } from '../../support/peers.ts';
+import { serverPeers, withServer } from '../../support/server-process.ts';
 
 /* Tests service discovery with both servers, and its compatibility with Curator's. */
 

@@ -1,8 +1,8 @@
 import assert from 'node:assert/strict';
-import { type ProgramResult, runProgram } from '../../harness/child-processes.ts';
-import { runMeerkat } from '../../harness/meerkat.ts';
-import { peerTest, zkCliArguments } from '../../harness/peers.ts';
-import { type ServerProcess, withServer } from '../../harness/server-process.ts';
+import { type ProgramResult, runProgram } from '../../support/child-processes.ts';
+import { runMeerkat } from '../../support/meerkat.ts';
+import { peerTest, zkCliArguments } from '../../support/peers.ts';
+import { type ServerProcess, withServer } from '../../support/server-process.ts';
 
 /*
  * Compares `meerkat shell` with zkCli: the same commands must print the same text and exit with the

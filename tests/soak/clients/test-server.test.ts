@@ -1,15 +1,11 @@
 import assert from 'node:assert/strict';
 import { readFileSync, writeFileSync } from 'node:fs';
 import { delimiter, join } from 'node:path';
-import { runProgram, runProgramOk } from '../../harness/child-processes.ts';
-import {
-  meerkatPath,
-  programsDirectory,
-  repositoryRoot,
-  temporaryDirectory,
-} from '../../harness/paths.ts';
-import { peerTest, pythonPath, zooKeeperClassPath } from '../../harness/peers.ts';
 import { assertChecks } from '../../support/checks.ts';
+import { runProgram, runProgramOk } from '../../support/child-processes.ts';
+import { programsDirectory, repositoryRoot, temporaryDirectory } from '../../support/paths.ts';
+import { peerTest, pythonPath, zooKeeperClassPath } from '../../support/peers.ts';
+import { meerkatPath } from '../../support/shipped-command.ts';
 
 /* Uses the test server from programs in other languages. */
 

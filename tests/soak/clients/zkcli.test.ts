@@ -1,8 +1,8 @@
 import assert from 'node:assert/strict';
 import { spawn } from 'node:child_process';
-import { type ProgramResult, runProgram, track } from '../../harness/child-processes.ts';
-import { peerTest, zkCliArguments } from '../../harness/peers.ts';
-import { type ServerProcess, withServer } from '../../harness/server-process.ts';
+import { type ProgramResult, runProgram, track } from '../../support/child-processes.ts';
+import { peerTest, zkCliArguments } from '../../support/peers.ts';
+import { type ServerProcess, withServer } from '../../support/server-process.ts';
 
 /* Tests ZooKeeper's zkCli with the server under test. */
 

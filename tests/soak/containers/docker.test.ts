@@ -1,10 +1,10 @@
 import assert from 'node:assert/strict';
 import { join } from 'node:path';
-import { runProgramOk } from '../../harness/child-processes.ts';
-import { guestPath } from '../../harness/paths.ts';
-import { imageRoot } from '../../release/image/support/image.ts';
+import { runProgramOk } from '../../support/child-processes.ts';
 import { engineTest, evaluate, guide, rootChildren } from '../../support/containers/engine.ts';
 import { writeArchive } from '../../support/containers/image-archives.ts';
+import { guestPath } from '../../support/paths.ts';
+import { imageRoot } from '../../support/release/image/image.ts';
 
 /** The machine has no network, so it gets the base image and the result of the first stage. */
 async function addStages(folder: string): Promise<void> {

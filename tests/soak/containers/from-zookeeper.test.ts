@@ -1,6 +1,5 @@
 import assert from 'node:assert/strict';
 import { join } from 'node:path';
-import { until } from '../../harness/until.ts';
 import {
   clusterTest,
   evaluate,
@@ -11,6 +10,7 @@ import {
   serviceAddress,
 } from '../../support/containers/engine.ts';
 import { writeZooKeeperImage } from '../../support/containers/image-archives.ts';
+import { until } from '../../support/until.ts';
 
 const heading = 'Come from a StatefulSet of ZooKeeper';
 

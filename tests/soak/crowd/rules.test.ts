@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict';
-import { repositoryRoot } from '../../harness/paths.ts';
-import { peerTest } from '../../harness/peers.ts';
-import { RunningProgram } from '../../harness/running-program.ts';
+import { repositoryRoot } from '../../support/paths.ts';
+import { peerTest } from '../../support/peers.ts';
+import { RunningProgram } from '../../support/running-program.ts';
 
 peerTest(
   'the crowd of the benchmark dials and gives up as Java, kazoo and Curator do',

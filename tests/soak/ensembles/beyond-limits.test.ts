@@ -1,8 +1,8 @@
 import assert from 'node:assert/strict';
 import { BadArgumentsError, connect } from '@meerkat/client';
-import { Ensemble } from '../../harness/ensemble.ts';
-import { peerTest } from '../../harness/peers.ts';
-import { ServerProcess } from '../../harness/server-process.ts';
+import { Ensemble } from '../../support/ensemble.ts';
+import { peerTest } from '../../support/peers.ts';
+import { ServerProcess } from '../../support/server-process.ts';
 
 peerTest(
   'a path and an ACL of Java above the limits are replicated, loaded and deleted',

@@ -1,8 +1,8 @@
 import assert from 'node:assert/strict';
 import { connect } from '@meerkat/client';
-import { Ensemble } from '../../harness/ensemble.ts';
-import { peerTest } from '../../harness/peers.ts';
 import { patientHold } from '../../support/counting-writers.ts';
+import { Ensemble } from '../../support/ensemble.ts';
+import { peerTest } from '../../support/peers.ts';
 import { assertSameTrees } from '../../support/trees.ts';
 
 /* Tests `earlyCommits` with real processes, beside a member that runs ZooKeeper. */

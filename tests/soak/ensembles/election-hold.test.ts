@@ -1,20 +1,20 @@
 import assert from 'node:assert/strict';
 import type { TestContext } from 'node:test';
 import type { ConnectOptions } from '@meerkat/client';
-import { Ensemble, type EnsembleOptions } from '../../harness/ensemble.ts';
-import { javaArguments } from '../../harness/java-programs.ts';
-import { peerTest } from '../../harness/peers.ts';
-import { freePort } from '../../harness/ports.ts';
-import type { Config, ServerProcess } from '../../harness/server-process.ts';
-import { until } from '../../harness/until.ts';
 import { adminKeys } from '../../support/admin/admin-servers.ts';
 import { request } from '../../support/admin/http.ts';
 import { asSuperuser, superuserKey } from '../../support/admin/superuser.ts';
 import { patientHold, startWriters } from '../../support/counting-writers.ts';
+import { Ensemble, type EnsembleOptions } from '../../support/ensemble.ts';
+import { javaArguments } from '../../support/java-programs.ts';
 import { Partner } from '../../support/partner.ts';
+import { peerTest } from '../../support/peers.ts';
+import { freePort } from '../../support/ports.ts';
 import { issueCertificates } from '../../support/security/secured-ensemble.ts';
 import { pki, putFile } from '../../support/security/tls-server.ts';
+import type { Config, ServerProcess } from '../../support/server-process.ts';
 import { assertSameTrees } from '../../support/trees.ts';
+import { until } from '../../support/until.ts';
 
 /* Tests that clients do not notice an election, with real processes and sockets. */
 

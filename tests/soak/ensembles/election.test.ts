@@ -11,9 +11,9 @@ import {
   quorumVerifierOf,
 } from '@meerkat/engine';
 import { NodeClock, NodePeerNetwork } from '@meerkat/server';
-import { type PeerName, peerTest } from '../../harness/peers.ts';
-import { freePort } from '../../harness/ports.ts';
-import { parseConfig, ServerProcess } from '../../harness/server-process.ts';
+import { type PeerName, peerTest } from '../../support/peers.ts';
+import { freePort } from '../../support/ports.ts';
+import { parseConfig, ServerProcess } from '../../support/server-process.ts';
 
 /*
  * Tests our election algorithm with Java members over TCP. Our member only takes part in elections

@@ -2,10 +2,10 @@ import assert from 'node:assert/strict';
 import { randomBytes } from 'node:crypto';
 import { connect } from 'node:net';
 import type { TestContext } from 'node:test';
-import { Ensemble } from '../../harness/ensemble.ts';
-import { peerTest } from '../../harness/peers.ts';
-import type { ServerProcess } from '../../harness/server-process.ts';
+import { Ensemble } from '../../support/ensemble.ts';
 import { Load } from '../../support/load-client.ts';
+import { peerTest } from '../../support/peers.ts';
+import type { ServerProcess } from '../../support/server-process.ts';
 import { assertSameTrees } from '../../support/trees.ts';
 
 /*

@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict';
 import { connect } from '@meerkat/client';
-import { Ensemble } from '../../harness/ensemble.ts';
-import { peerTest } from '../../harness/peers.ts';
+import { Ensemble } from '../../support/ensemble.ts';
+import { peerTest } from '../../support/peers.ts';
 
 /*
  * Compares the `mntr` metrics of members with those of Java members in the same role, since

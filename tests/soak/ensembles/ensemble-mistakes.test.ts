@@ -2,13 +2,13 @@ import assert from 'node:assert/strict';
 import { mkdirSync, readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { test } from 'node:test';
-import type { ProgramResult } from '../../harness/child-processes.ts';
-import { Ensemble } from '../../harness/ensemble.ts';
-import { runMeerkat } from '../../harness/meerkat.ts';
-import { temporaryDirectory } from '../../harness/paths.ts';
-import { freePort } from '../../harness/ports.ts';
-import type { ServerProcess } from '../../harness/server-process.ts';
+import type { ProgramResult } from '../../support/child-processes.ts';
+import { Ensemble } from '../../support/ensemble.ts';
 import { Load } from '../../support/load-client.ts';
+import { runMeerkat } from '../../support/meerkat.ts';
+import { temporaryDirectory } from '../../support/paths.ts';
+import { freePort } from '../../support/ports.ts';
+import type { ServerProcess } from '../../support/server-process.ts';
 
 /*
  * Tests mistakes in the configuration of a member: the new server exits with a message that says

@@ -1,9 +1,9 @@
 import assert from 'node:assert/strict';
 import { connect, NoAuthError, NotReadOnlyError } from '@meerkat/client';
 import { Perms } from '@meerkat/protocol';
-import { Ensemble } from '../../harness/ensemble.ts';
-import { type PeerName, peerTest } from '../../harness/peers.ts';
-import { until } from '../../harness/until.ts';
+import { Ensemble } from '../../support/ensemble.ts';
+import { type PeerName, peerTest } from '../../support/peers.ts';
+import { until } from '../../support/until.ts';
 
 /*
  * Tests optional modes of members: read-only mode without a quorum, local sessions, and eager ACL

@@ -1,11 +1,11 @@
 import assert from 'node:assert/strict';
 import { connect, type ZooKeeper } from '@meerkat/client';
-import { Ensemble } from '../../harness/ensemble.ts';
-import { isServing } from '../../harness/four-letter-words.ts';
-import { peerTest } from '../../harness/peers.ts';
-import { freePort } from '../../harness/ports.ts';
-import type { ServerProcess, Target } from '../../harness/server-process.ts';
-import { until } from '../../harness/until.ts';
+import { Ensemble } from '../../support/ensemble.ts';
+import { isServing } from '../../support/four-letter-words.ts';
+import { peerTest } from '../../support/peers.ts';
+import { freePort } from '../../support/ports.ts';
+import type { ServerProcess, Target } from '../../support/server-process.ts';
+import { until } from '../../support/until.ts';
 
 /*
  * A reconfiguration changes the client port of a member (`ReconfigTest.testPortChange`): it listens

@@ -2,9 +2,9 @@ import assert from 'node:assert/strict';
 import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { connect } from '@meerkat/client';
-import { Ensemble } from '../../harness/ensemble.ts';
-import { type PeerName, peerTest } from '../../harness/peers.ts';
-import type { ServerProcess, Target } from '../../harness/server-process.ts';
+import { Ensemble } from '../../support/ensemble.ts';
+import { type PeerName, peerTest } from '../../support/peers.ts';
+import type { ServerProcess, Target } from '../../support/server-process.ts';
 import { assertSameTrees } from '../../support/trees.ts';
 
 /*

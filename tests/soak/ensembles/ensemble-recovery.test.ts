@@ -3,10 +3,10 @@ import { readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import type { TestContext } from 'node:test';
 import { connect, type ZooKeeper } from '@meerkat/client';
-import { Ensemble } from '../../harness/ensemble.ts';
-import { peerTest } from '../../harness/peers.ts';
-import { peersOf, type ServerProcess, type Target } from '../../harness/server-process.ts';
 import { withClient } from '../../support/clients.ts';
+import { Ensemble } from '../../support/ensemble.ts';
+import { peerTest } from '../../support/peers.ts';
+import { peersOf, type ServerProcess, type Target } from '../../support/server-process.ts';
 import { assertSameTrees } from '../../support/trees.ts';
 
 /*

@@ -1,7 +1,6 @@
 import assert from 'node:assert/strict';
-import { Ensemble } from '../../harness/ensemble.ts';
-import { peerTest } from '../../harness/peers.ts';
-import type { ServerProcess } from '../../harness/server-process.ts';
+import { Ensemble } from '../../support/ensemble.ts';
+import { peerTest } from '../../support/peers.ts';
 import { TestKdc } from '../../support/security/kdc.ts';
 import {
   configure,
@@ -12,6 +11,7 @@ import {
   untilLogged,
   writeJaas,
 } from '../../support/security/secured-ensemble.ts';
+import type { ServerProcess } from '../../support/server-process.ts';
 
 const voters = ['meerkat', 'java', 'meerkat'] as const;
 

@@ -6,10 +6,10 @@ import {
   type MultiOperation,
   readAcl,
 } from '@meerkat/client';
-import { Ensemble } from '../../harness/ensemble.ts';
-import { peerTest } from '../../harness/peers.ts';
-import type { ServerProcess } from '../../harness/server-process.ts';
 import { withClient } from '../../support/clients.ts';
+import { Ensemble } from '../../support/ensemble.ts';
+import { peerTest } from '../../support/peers.ts';
+import type { ServerProcess } from '../../support/server-process.ts';
 import { assertSameTrees } from '../../support/trees.ts';
 
 /**

@@ -1,8 +1,8 @@
 import assert from 'node:assert/strict';
 import { connect, type ZooKeeper } from '@meerkat/client';
-import { Ensemble } from '../../harness/ensemble.ts';
-import { peerTest } from '../../harness/peers.ts';
-import type { Target } from '../../harness/server-process.ts';
+import { Ensemble } from '../../support/ensemble.ts';
+import { peerTest } from '../../support/peers.ts';
+import type { Target } from '../../support/server-process.ts';
 
 /*
  * A Meerkat leader replies to sync after a quorum has replied to its PING, a Java leader

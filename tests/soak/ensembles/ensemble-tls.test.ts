@@ -1,11 +1,11 @@
 import assert from 'node:assert/strict';
 import { readFileSync, writeFileSync } from 'node:fs';
 import { connect } from '@meerkat/client';
-import { Ensemble } from '../../harness/ensemble.ts';
-import { isEarlierZooKeeper, peerTest } from '../../harness/peers.ts';
-import { freePort } from '../../harness/ports.ts';
 import { withClient } from '../../support/clients.ts';
+import { Ensemble } from '../../support/ensemble.ts';
 import { Load } from '../../support/load-client.ts';
+import { isEarlierZooKeeper, peerTest } from '../../support/peers.ts';
+import { freePort } from '../../support/ports.ts';
 import { TestAuthority } from '../../support/security/pki.ts';
 import {
   configure,

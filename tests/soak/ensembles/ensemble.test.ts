@@ -1,11 +1,11 @@
 import assert from 'node:assert/strict';
 import { connect } from '@meerkat/client';
-import { Ensemble } from '../../harness/ensemble.ts';
-import { peerTest } from '../../harness/peers.ts';
-import { freePort } from '../../harness/ports.ts';
-import { peersOf, type Target } from '../../harness/server-process.ts';
+import { Ensemble } from '../../support/ensemble.ts';
 import { surviveFailover } from '../../support/failover.ts';
 import { Load } from '../../support/load-client.ts';
+import { peerTest } from '../../support/peers.ts';
+import { freePort } from '../../support/ports.ts';
+import { peersOf, type Target } from '../../support/server-process.ts';
 import { assertSameTrees } from '../../support/trees.ts';
 
 /*

@@ -2,11 +2,11 @@ import assert from 'node:assert/strict';
 import { cpSync, truncateSync } from 'node:fs';
 import { join } from 'node:path';
 import type { TestContext } from 'node:test';
-import { temporaryDirectory } from '../../harness/paths.ts';
-import { peerTest } from '../../harness/peers.ts';
-import { defaultTarget, ServerProcess, type Target } from '../../harness/server-process.ts';
 import { endOfRecords, newestLog } from '../../support/log-files.ts';
 import { makeTreeAndKill } from '../../support/make-tree.ts';
+import { temporaryDirectory } from '../../support/paths.ts';
+import { peerTest } from '../../support/peers.ts';
+import { defaultTarget, ServerProcess, type Target } from '../../support/server-process.ts';
 import { dumpTree } from '../../support/tree-dump.ts';
 import { dumpOverTheWire, shownOverTheWire, superUserProperties } from '../../support/wire-dump.ts';
 

@@ -3,20 +3,20 @@ import { mkdirSync, readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import type { TestContext } from 'node:test';
 import { connect } from '@meerkat/client';
-import { Ensemble } from '../../harness/ensemble.ts';
-import { isZooKeeper38, peerTest } from '../../harness/peers.ts';
+import { withClient } from '../../support/clients.ts';
+import { damageOf } from '../../support/doctor-findings.ts';
+import { Ensemble } from '../../support/ensemble.ts';
+import { logFiles } from '../../support/log-files.ts';
+import { isZooKeeper38, peerTest } from '../../support/peers.ts';
 import {
   type Config,
   type ServerProcess,
   type Target,
   withServer,
-} from '../../harness/server-process.ts';
-import { until } from '../../harness/until.ts';
-import { withClient } from '../../support/clients.ts';
-import { damageOf } from '../../support/doctor-findings.ts';
-import { logFiles } from '../../support/log-files.ts';
+} from '../../support/server-process.ts';
 import { SlowDisk } from '../../support/slow-disk.ts';
 import { assertSameTrees } from '../../support/trees.ts';
+import { until } from '../../support/until.ts';
 
 /*
  * A Java follower before 3.9.3 drops the proposals that wait for its disk when its link ends

@@ -1,8 +1,8 @@
 import assert from 'node:assert/strict';
 import { ErrorCode, toHex } from '@meerkat/protocol';
 import { keeperOperations as keeper, operations } from '@meerkat/simulator';
-import { Ensemble } from '../../harness/ensemble.ts';
-import { peerTest } from '../../harness/peers.ts';
+import { Ensemble } from '../../support/ensemble.ts';
+import { peerTest } from '../../support/peers.ts';
 import { buildRelease, newestRelease } from '../../support/releases.ts';
 import { assertSameTrees } from '../../support/trees.ts';
 import { WireClient } from '../../support/wire-client.ts';

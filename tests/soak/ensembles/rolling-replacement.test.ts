@@ -1,10 +1,10 @@
 import assert from 'node:assert/strict';
-import { Ensemble } from '../../harness/ensemble.ts';
-import { peerTest } from '../../harness/peers.ts';
-import type { Target } from '../../harness/server-process.ts';
 import { damageOf } from '../../support/doctor-findings.ts';
+import { Ensemble } from '../../support/ensemble.ts';
 import { Load } from '../../support/load-client.ts';
+import { peerTest } from '../../support/peers.ts';
 import { replaceAll } from '../../support/replace-all.ts';
+import type { Target } from '../../support/server-process.ts';
 import { SlowDisk } from '../../support/slow-disk.ts';
 import { assertSameTrees } from '../../support/trees.ts';
 

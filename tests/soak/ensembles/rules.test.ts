@@ -1,10 +1,10 @@
 import assert from 'node:assert/strict';
 import { NoAuthError } from '@meerkat/client';
-import { runMeerkat } from '../../harness/meerkat.ts';
-import { peerTest } from '../../harness/peers.ts';
 import { startAdminEnsemble } from '../../support/admin/admin-servers.ts';
 import { asSuperuser, superuserKey } from '../../support/admin/superuser.ts';
 import { withClient } from '../../support/clients.ts';
+import { runMeerkat } from '../../support/meerkat.ts';
+import { peerTest } from '../../support/peers.ts';
 
 peerTest(
   'ZooKeeper carries the rules, also as the leader, and is named',

@@ -2,15 +2,15 @@ import assert from 'node:assert/strict';
 import { join } from 'node:path';
 import type { TestContext } from 'node:test';
 import { connect } from '@meerkat/client';
-import { Ensemble } from '../../harness/ensemble.ts';
-import { javaArguments } from '../../harness/java-programs.ts';
-import { programsDirectory } from '../../harness/paths.ts';
-import { type PeerName, peerTest, pythonPath } from '../../harness/peers.ts';
-import { type Command, RunningProgram } from '../../harness/running-program.ts';
-import { ServerProcess } from '../../harness/server-process.ts';
-import { until } from '../../harness/until.ts';
+import { Ensemble } from '../../support/ensemble.ts';
+import { javaArguments } from '../../support/java-programs.ts';
+import { programsDirectory } from '../../support/paths.ts';
+import { type PeerName, peerTest, pythonPath } from '../../support/peers.ts';
 import { replaceAll } from '../../support/replace-all.ts';
+import { type Command, RunningProgram } from '../../support/running-program.ts';
 import { takesSession } from '../../support/security/computed-password.ts';
+import { ServerProcess } from '../../support/server-process.ts';
+import { until } from '../../support/until.ts';
 
 /* The clients of Java and kazoo keep their sessions while their passwords change. */
 

@@ -1,9 +1,9 @@
 import assert from 'node:assert/strict';
 import type { TestContext } from 'node:test';
 import { connect, RequestTimeoutError } from '@meerkat/client';
-import { Ensemble } from '../../harness/ensemble.ts';
-import { peerTest } from '../../harness/peers.ts';
 import { patientHold } from '../../support/counting-writers.ts';
+import { Ensemble } from '../../support/ensemble.ts';
+import { peerTest } from '../../support/peers.ts';
 import { assertSameTrees } from '../../support/trees.ts';
 
 /* Tests what Meerkat's members do not take from a leader that runs ZooKeeper: syncs and digests. */

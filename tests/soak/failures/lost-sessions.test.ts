@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict';
-import { repositoryRoot, temporaryDirectory } from '../../harness/paths.ts';
-import { peerTest } from '../../harness/peers.ts';
-import { RunningProgram } from '../../harness/running-program.ts';
+import { repositoryRoot, temporaryDirectory } from '../../support/paths.ts';
+import { peerTest } from '../../support/peers.ts';
+import { RunningProgram } from '../../support/running-program.ts';
 
 peerTest(
   'after a fault, no client loses a session that it keeps on ZooKeeper',

@@ -1,8 +1,8 @@
 import assert from 'node:assert/strict';
-import { peerTest } from '../../harness/peers.ts';
 import { kafka } from '../../support/journey/layouts.ts';
 import { operator } from '../../support/journey/machines.ts';
 import { firstIds, Migration, migrationPeers } from '../../support/journey/migration.ts';
+import { peerTest } from '../../support/peers.ts';
 
 peerTest(
   "Kafka's ensemble is adopted with its user, its SASL and its options, and new machines get them",

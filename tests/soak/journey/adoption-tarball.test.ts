@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict';
-import { peerTest } from '../../harness/peers.ts';
 import { superuser, tarball } from '../../support/journey/layouts.ts';
 import { Migration, migrationPeers } from '../../support/journey/migration.ts';
+import { peerTest } from '../../support/peers.ts';
 
 peerTest(
   'a tarball in /usr/local, with 0.0.0.0 in its own lines, is adopted with its paths and its superuser',

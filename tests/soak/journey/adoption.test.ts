@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict';
-import { peerTest } from '../../harness/peers.ts';
 import { debian } from '../../support/journey/layouts.ts';
 import { Migration, migrationPeers } from '../../support/journey/migration.ts';
+import { peerTest } from '../../support/peers.ts';
 
 peerTest(
   "an ensemble with Debian's layout is migrated and adopted, and gets a backup, a new member, an undo and a restore",

@@ -1,11 +1,11 @@
 import assert from 'node:assert/strict';
 import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
-import { repositoryRoot } from '../../harness/paths.ts';
-import { peerTest } from '../../harness/peers.ts';
 import { debian } from '../../support/journey/layouts.ts';
 import { operator } from '../../support/journey/machines.ts';
 import { firstIds, Migration, migrationPeers } from '../../support/journey/migration.ts';
+import { repositoryRoot } from '../../support/paths.ts';
+import { peerTest } from '../../support/peers.ts';
 
 const heading = 'Keep your own zoo.cfg';
 const { zooCfg, dataDir } = debian;

@@ -2,9 +2,9 @@ import assert from 'node:assert/strict';
 import { once } from 'node:events';
 import { mkdirSync, writeFileSync } from 'node:fs';
 import { fileURLToPath } from 'node:url';
-import { peerTest } from '../../harness/peers.ts';
-import { until } from '../../harness/until.ts';
 import { Machines } from '../../support/journey/machines.ts';
+import { peerTest } from '../../support/peers.ts';
+import { until } from '../../support/until.ts';
 
 peerTest(
   'root restores and examines a member whose encrypted store is in S3, without its variables',
@@ -17,7 +17,7 @@ peerTest(
       const { stdout, stderr } = await machines.try(1, script);
       return stdout + stderr;
     };
-    const program = fileURLToPath(new URL('../../support/journey/s3.js', import.meta.url));
+    const program = fileURLToPath(new URL('../../support/journey/s3.ts', import.meta.url));
     const s3 = machines.start(1, `exec "${process.execPath}" "${program}"`);
     mkdirSync(machines.path(1, 'etc/meerkat'));
     const [variables] = (await once(s3.stdout, 'data')) as [Buffer];

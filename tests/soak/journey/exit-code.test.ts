@@ -1,8 +1,8 @@
 import assert from 'node:assert/strict';
-import { peerTest } from '../../harness/peers.ts';
-import { until } from '../../harness/until.ts';
 import { Journey } from '../../support/journey/journey.ts';
 import { operator } from '../../support/journey/machines.ts';
+import { peerTest } from '../../support/peers.ts';
+import { until } from '../../support/until.ts';
 
 peerTest(
   'set-up succeeds only if its member serves, or waits for a start or its addition',

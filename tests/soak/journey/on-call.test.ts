@@ -1,8 +1,8 @@
 import assert from 'node:assert/strict';
-import { peerTest } from '../../harness/peers.ts';
-import { until } from '../../harness/until.ts';
 import { Journey, onCallHeadings } from '../../support/journey/journey.ts';
 import { operator } from '../../support/journey/machines.ts';
+import { peerTest } from '../../support/peers.ts';
+import { until } from '../../support/until.ts';
 
 const ids = [1, 2, 3];
 

@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
-import { peerTest } from '../../harness/peers.ts';
 import { Journey, onCallHeadings } from '../../support/journey/journey.ts';
+import { peerTest } from '../../support/peers.ts';
 
 peerTest(
   'the commands of the guides work from set-up to recovery, and lose no write',

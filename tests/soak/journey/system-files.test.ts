@@ -1,11 +1,11 @@
 import assert from 'node:assert/strict';
 import { join } from 'node:path';
 import type { TestContext } from 'node:test';
-import { repositoryRoot } from '../../harness/paths.ts';
-import { peerTest } from '../../harness/peers.ts';
-import { until } from '../../harness/until.ts';
 import { scriptsOf } from '../../support/guides.ts';
 import { Machines } from '../../support/journey/machines.ts';
+import { repositoryRoot } from '../../support/paths.ts';
+import { peerTest } from '../../support/peers.ts';
+import { until } from '../../support/until.ts';
 
 /* The service gets no way to root through /etc, of which each machine has its own. */
 

@@ -1,5 +1,5 @@
-import { peerTest } from '../../harness/peers.ts';
 import { Journey } from '../../support/journey/journey.ts';
+import { peerTest } from '../../support/peers.ts';
 
 peerTest(
   'an ensemble is set up, watched, backed up and restarted as the guides say',

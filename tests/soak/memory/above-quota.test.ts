@@ -3,9 +3,9 @@ import { readFileSync, writeFileSync } from 'node:fs';
 import { test } from 'node:test';
 import { CreateFlag, ErrorCode } from '@meerkat/protocol';
 import { operations } from '@meerkat/simulator';
-import { Ensemble } from '../../harness/ensemble.ts';
-import { until } from '../../harness/until.ts';
+import { Ensemble } from '../../support/ensemble.ts';
 import { figureOf, quotaOf, untilRefused } from '../../support/small-member.ts';
+import { until } from '../../support/until.ts';
 import { WireClient } from '../../support/wire-client.ts';
 
 const { create, getData, remove } = operations;

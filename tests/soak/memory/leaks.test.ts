@@ -5,10 +5,9 @@ import { test } from 'node:test';
 import { setTimeout as delay } from 'node:timers/promises';
 import { CreateFlag, OpCode } from '@meerkat/protocol';
 import { operations } from '@meerkat/simulator';
-import { runMeerkatOk } from '../../harness/meerkat.ts';
-import { until } from '../../harness/until.ts';
 import { asSuperuser } from '../../support/admin/superuser.ts';
 import { withClient } from '../../support/clients.ts';
+import { runMeerkatOk } from '../../support/meerkat.ts';
 import { encodeRequest } from '../../support/requests.ts';
 import {
   assertOthersContinue,
@@ -20,6 +19,7 @@ import {
   start,
   untilRefused,
 } from '../../support/small-member.ts';
+import { until } from '../../support/until.ts';
 import { WireClient } from '../../support/wire-client.ts';
 
 const { acl, create, exists, getData, multi, onPathWith, remove, setData } = operations;

@@ -4,9 +4,8 @@ import { join } from 'node:path';
 import { type TestContext, test } from 'node:test';
 import { ErrorCode } from '@meerkat/protocol';
 import { operations } from '@meerkat/simulator';
-import { peerTest } from '../../harness/peers.ts';
-import { until } from '../../harness/until.ts';
 import { asSuperuser } from '../../support/admin/superuser.ts';
+import { peerTest } from '../../support/peers.ts';
 import {
   assertOthersContinue,
   assertWithinCap,
@@ -14,6 +13,7 @@ import {
   sharesOf,
   start,
 } from '../../support/small-member.ts';
+import { until } from '../../support/until.ts';
 import { WireClient } from '../../support/wire-client.ts';
 
 const { create, exists, getChildren, remove } = operations;

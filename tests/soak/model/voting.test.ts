@@ -2,9 +2,9 @@
 import assert from 'node:assert/strict';
 import { copyFileSync } from 'node:fs';
 import { join } from 'node:path';
-import { runProgram, runProgramOk } from '../../harness/child-processes.ts';
-import { repositoryRoot, temporaryDirectory } from '../../harness/paths.ts';
-import { peerTest } from '../../harness/peers.ts';
+import { runProgram, runProgramOk } from '../../support/child-processes.ts';
+import { repositoryRoot, temporaryDirectory } from '../../support/paths.ts';
+import { peerTest } from '../../support/peers.ts';
 
 const defaults = {
   model: 'voting.pml',

@@ -5,10 +5,10 @@ import { join } from 'node:path';
 import test from 'node:test';
 import { ErrorCode } from '@meerkat/protocol';
 import { operations as op } from '@meerkat/simulator';
-import { Ensemble } from '../../harness/ensemble.ts';
-import { repositoryRoot } from '../../harness/paths.ts';
-import { withServer } from '../../harness/server-process.ts';
 import { digestId } from '../../support/clients.ts';
+import { Ensemble } from '../../support/ensemble.ts';
+import { repositoryRoot } from '../../support/paths.ts';
+import { withServer } from '../../support/server-process.ts';
 import { WireClient } from '../../support/wire-client.ts';
 
 /** Installs the provider of docs/reference/security.md beside a member's zoo.cfg. */

@@ -4,8 +4,8 @@ import type { TestContext } from 'node:test';
 import { setTimeout as delay } from 'node:timers/promises';
 import { connect } from '@meerkat/client';
 import { errorText } from '@meerkat/protocol';
-import { runMeerkat } from '../../harness/meerkat.ts';
-import { peerTest } from '../../harness/peers.ts';
+import { runMeerkat } from '../../support/meerkat.ts';
+import { peerTest } from '../../support/peers.ts';
 import { chainRows } from '../../support/security/certificates/chain-rows.ts';
 import { JavaVerifier } from '../../support/security/certificates/java-verifier.ts';
 import {

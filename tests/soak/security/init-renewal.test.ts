@@ -4,8 +4,8 @@ import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { after, before, test } from 'node:test';
 import { type ConnectionOptions, connect } from 'node:tls';
-import { until } from '../../harness/until.ts';
 import { InitEnsemble, memberIds } from '../../support/security/init-ensemble.ts';
+import { until } from '../../support/until.ts';
 
 /* Replaces certificates and authorities while a client writes, without an error or a retry. */
 

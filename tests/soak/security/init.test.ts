@@ -11,13 +11,13 @@ import {
   type ZooKeeper,
 } from '@meerkat/client';
 import { asZxid, formatZxid } from '@meerkat/protocol';
-import { runProgram, runProgramOk } from '../../harness/child-processes.ts';
-import { runMeerkatOk } from '../../harness/meerkat.ts';
-import { peerTest, pythonPath, zooKeeperClassPath } from '../../harness/peers.ts';
-import { RunningProgram } from '../../harness/running-program.ts';
-import { until } from '../../harness/until.ts';
 import { untilLogged } from '../../support/archive/edited-tree.ts';
+import { runProgram, runProgramOk } from '../../support/child-processes.ts';
+import { runMeerkatOk } from '../../support/meerkat.ts';
+import { peerTest, pythonPath, zooKeeperClassPath } from '../../support/peers.ts';
+import { RunningProgram } from '../../support/running-program.ts';
 import { InitEnsemble, memberIds } from '../../support/security/init-ensemble.ts';
+import { until } from '../../support/until.ts';
 
 /* Uses the files of `meerkat init` as they are, with the examples of connect.txt. */
 

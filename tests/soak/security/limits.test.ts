@@ -9,12 +9,12 @@ import {
   type ZooKeeper,
 } from '@meerkat/client';
 import { operations as op } from '@meerkat/simulator';
-import { Ensemble } from '../../harness/ensemble.ts';
-import { peerTest } from '../../harness/peers.ts';
-import { type ServerProcess, withServer } from '../../harness/server-process.ts';
-import { until } from '../../harness/until.ts';
 import { withClient } from '../../support/clients.ts';
+import { Ensemble } from '../../support/ensemble.ts';
+import { peerTest } from '../../support/peers.ts';
 import { encodeRequest } from '../../support/requests.ts';
+import { type ServerProcess, withServer } from '../../support/server-process.ts';
+import { until } from '../../support/until.ts';
 import { ConnectionClosedError, RawConnection } from '../../support/wire.ts';
 
 async function open(t: TestContext, member: ServerProcess): Promise<ZooKeeper> {

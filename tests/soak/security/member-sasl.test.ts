@@ -4,7 +4,7 @@ import { createServer, type Socket } from 'node:net';
 import { join } from 'node:path';
 import test, { type TestContext } from 'node:test';
 import { DigestMd5Client, encodeQuorumAuth, QuorumAuthStatus } from '@meerkat/protocol';
-import { temporaryDirectory } from '../../harness/paths.ts';
+import { temporaryDirectory } from '../../support/paths.ts';
 import {
   electionHello,
   LoneLeader,

@@ -5,9 +5,8 @@ import { type AddressInfo, connect, createServer as createPlainServer } from 'no
 import { join } from 'node:path';
 import type { TestContext } from 'node:test';
 import { createServer } from 'node:tls';
-import { temporaryDirectory } from '../../harness/paths.ts';
-import { peerTest } from '../../harness/peers.ts';
-import { until } from '../../harness/until.ts';
+import { temporaryDirectory } from '../../support/paths.ts';
+import { peerTest } from '../../support/peers.ts';
 import {
   electionHello,
   LoneLeader,
@@ -17,6 +16,7 @@ import {
   type Settings,
 } from '../../support/security/lone-leader.ts';
 import { expired, TestAuthority, type TestCertificate } from '../../support/security/pki.ts';
+import { until } from '../../support/until.ts';
 
 let sharedAuthority: TestAuthority | undefined;
 const issued = new Map<string, TestCertificate>();

@@ -1,8 +1,7 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { AuthFailedError, connect, SessionClosedRequireSaslAuthError } from '@meerkat/client';
-import { peerTest } from '../../harness/peers.ts';
-import { type ServerOptions, withServer } from '../../harness/server-process.ts';
+import { peerTest } from '../../support/peers.ts';
 import {
   jaasProperty,
   signInWithClient,
@@ -11,6 +10,7 @@ import {
   signInWithShell,
 } from '../../support/security/sasl-clients.ts';
 import { recordings, replay } from '../../support/security/sasl-recordings.ts';
+import { type ServerOptions, withServer } from '../../support/server-process.ts';
 
 const module = 'org.apache.zookeeper.server.auth.DigestLoginModule required';
 const bob = { username: 'bob', password: 'bobsecret' };

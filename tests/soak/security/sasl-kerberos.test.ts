@@ -5,10 +5,9 @@ import { after } from 'node:test';
 import { AuthFailedError, connect, type KerberosCredential } from '@meerkat/client';
 import { clientPortService, SaslError } from '@meerkat/protocol';
 import { createSaslServer, GssapiClient } from '@meerkat/security/sasl';
-import { runProgramOk } from '../../harness/child-processes.ts';
-import { temporaryDirectory } from '../../harness/paths.ts';
-import { hasPeer, type PeerName, peerTest } from '../../harness/peers.ts';
-import { type ServerOptions, withServer } from '../../harness/server-process.ts';
+import { runProgramOk } from '../../support/child-processes.ts';
+import { temporaryDirectory } from '../../support/paths.ts';
+import { hasPeer, type PeerName, peerTest } from '../../support/peers.ts';
 import { realm, TestKdc, trustedRealm } from '../../support/security/kdc.ts';
 import {
   jaasProperty,
@@ -17,6 +16,7 @@ import {
   signInWithKazoo,
   signInWithShell,
 } from '../../support/security/sasl-clients.ts';
+import { type ServerOptions, withServer } from '../../support/server-process.ts';
 
 const service = 'zookeeper/127.0.0.1';
 const hbase = 'hbase/node7.example';

@@ -5,12 +5,12 @@ import { join } from 'node:path';
 import { type TestContext, test } from 'node:test';
 import { type ConnectOptions, connect, creatorAllAcl } from '@meerkat/client';
 import { readConfigurationFile } from '@meerkat/server';
-import { fourLetterWord } from '../../harness/four-letter-words.ts';
-import { temporaryDirectory } from '../../harness/paths.ts';
-import { peerTest } from '../../harness/peers.ts';
-import { freePort } from '../../harness/ports.ts';
-import { RunningProgram } from '../../harness/running-program.ts';
 import { request } from '../../support/admin/http.ts';
+import { fourLetterWord } from '../../support/four-letter-words.ts';
+import { temporaryDirectory } from '../../support/paths.ts';
+import { peerTest } from '../../support/peers.ts';
+import { freePort } from '../../support/ports.ts';
+import { RunningProgram } from '../../support/running-program.ts';
 import { TestAuthority } from '../../support/security/pki.ts';
 import { SecretLedger } from '../../support/security/secret-ledger.ts';
 

@@ -2,10 +2,10 @@ import assert from 'node:assert/strict';
 import { rmSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { test } from 'node:test';
-import { runMeerkatOk } from '../../harness/meerkat.ts';
-import { RunningProgram } from '../../harness/running-program.ts';
-import { until } from '../../harness/until.ts';
+import { runMeerkatOk } from '../../support/meerkat.ts';
+import { RunningProgram } from '../../support/running-program.ts';
 import { InitEnsemble } from '../../support/security/init-ensemble.ts';
+import { until } from '../../support/until.ts';
 
 test('a secure ensemble waits beside a damaged historyId, until accept-loss on the intact voter', async (t) => {
   const ensemble = new InitEnsemble();

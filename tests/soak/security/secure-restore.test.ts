@@ -3,10 +3,10 @@ import { readdirSync, writeFileSync } from 'node:fs';
 import { rm } from 'node:fs/promises';
 import { join } from 'node:path';
 import { test } from 'node:test';
-import { runMeerkatOk } from '../../harness/meerkat.ts';
-import { temporaryDirectory } from '../../harness/paths.ts';
 import { ArchiverProcess, type Round } from '../../support/archive/backup-commands.ts';
 import { awkwardName, paste, printed } from '../../support/archive/pasted-commands.ts';
+import { runMeerkatOk } from '../../support/meerkat.ts';
+import { temporaryDirectory } from '../../support/paths.ts';
 import { InitEnsemble, memberIds } from '../../support/security/init-ensemble.ts';
 
 test('one command for each member restores a secure ensemble, and its archivers continue', async (t) => {

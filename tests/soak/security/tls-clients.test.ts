@@ -2,14 +2,14 @@ import assert from 'node:assert/strict';
 import { spawn } from 'node:child_process';
 import { once } from 'node:events';
 import { join } from 'node:path';
-import { runProgram, track } from '../../harness/child-processes.ts';
-import { temporaryDirectory } from '../../harness/paths.ts';
-import { peerTest, zooKeeperClassPath } from '../../harness/peers.ts';
-import { freePort } from '../../harness/ports.ts';
-import { withServer } from '../../harness/server-process.ts';
-import { until } from '../../harness/until.ts';
+import { runProgram, track } from '../../support/child-processes.ts';
+import { temporaryDirectory } from '../../support/paths.ts';
+import { peerTest, zooKeeperClassPath } from '../../support/peers.ts';
+import { freePort } from '../../support/ports.ts';
 import { expired, TestAuthority } from '../../support/security/pki.ts';
 import { ask, pki, putFile, TlsServer } from '../../support/security/tls-server.ts';
+import { withServer } from '../../support/server-process.ts';
+import { until } from '../../support/until.ts';
 
 /* Which clients the secure port admits, and with which identity. */
 

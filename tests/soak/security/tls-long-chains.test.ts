@@ -2,7 +2,7 @@ import { once } from 'node:events';
 import type { Socket } from 'node:net';
 import { Duplex } from 'node:stream';
 import type { ConnectionOptions } from 'node:tls';
-import { peerTest } from '../../harness/peers.ts';
+import { peerTest } from '../../support/peers.ts';
 import { expired, TestAuthority, type TestCertificate } from '../../support/security/pki.ts';
 import { pki, TlsServer } from '../../support/security/tls-server.ts';
 

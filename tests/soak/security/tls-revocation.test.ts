@@ -5,8 +5,7 @@ import { once } from 'node:events';
 import { appendFileSync, readFileSync } from 'node:fs';
 import { dirname, join } from 'node:path';
 import { pathToFileURL } from 'node:url';
-import { peerTest } from '../../harness/peers.ts';
-import { until } from '../../harness/until.ts';
+import { peerTest } from '../../support/peers.ts';
 import { JavaVerifier } from '../../support/security/certificates/java-verifier.ts';
 import { LoneLeader } from '../../support/security/lone-leader.ts';
 import { expired, TestAuthority, type TestCertificate } from '../../support/security/pki.ts';
@@ -17,6 +16,7 @@ import {
   withResponder,
 } from '../../support/security/revocation-sources.ts';
 import { ask, pki, putFile, TlsServer } from '../../support/security/tls-server.ts';
+import { until } from '../../support/until.ts';
 
 /* Revocation lists and OCSP responses that OpenSSL has made. */
 

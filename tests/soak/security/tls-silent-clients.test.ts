@@ -2,9 +2,9 @@ import assert from 'node:assert/strict';
 import { connect, type Socket } from 'node:net';
 import { Duplex } from 'node:stream';
 import { connect as connectTls } from 'node:tls';
-import { peerTest } from '../../harness/peers.ts';
-import { until } from '../../harness/until.ts';
+import { peerTest } from '../../support/peers.ts';
 import { ask, TlsServer } from '../../support/security/tls-server.ts';
+import { until } from '../../support/until.ts';
 
 function clientHello(): Promise<Buffer> {
   return new Promise((write) => connectTls({ socket: new Duplex({ read() {}, write }) }));

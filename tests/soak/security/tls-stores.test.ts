@@ -5,7 +5,7 @@ import { once } from 'node:events';
 import { chmodSync, readFileSync, rmSync } from 'node:fs';
 import { opensslNames } from '@meerkat/security/tls';
 import { readKeyStore } from '@meerkat/security/tls/stores';
-import { peerTest } from '../../harness/peers.ts';
+import { peerTest } from '../../support/peers.ts';
 import { expired, storePassword, TestAuthority } from '../../support/security/pki.ts';
 import { pki, putFile, TlsServer } from '../../support/security/tls-server.ts';
 

@@ -1,8 +1,8 @@
 import assert from 'node:assert/strict';
 import type { ZooKeeper } from '@meerkat/client';
-import { peerTest } from '../../harness/peers.ts';
-import { defaultTarget, ServerProcess } from '../../harness/server-process.ts';
 import { withClients } from '../../support/clients.ts';
+import { peerTest } from '../../support/peers.ts';
+import { defaultTarget, ServerProcess } from '../../support/server-process.ts';
 
 /** Names to create, in this order; `-name` deletes one. */
 const lists: Readonly<Record<string, readonly string[]>> = {

@@ -1,9 +1,9 @@
 import assert from 'node:assert/strict';
 import { CreateFlag, ErrorCode, OpCode } from '@meerkat/protocol';
 import { operations as op } from '@meerkat/simulator';
-import { peerTest } from '../../harness/peers.ts';
-import { serverPeers as peers, withServer } from '../../harness/server-process.ts';
+import { peerTest } from '../../support/peers.ts';
 import { pingRequest } from '../../support/requests.ts';
+import { serverPeers as peers, withServer } from '../../support/server-process.ts';
 import { RawConnection } from '../../support/wire.ts';
 import { WireClient } from '../../support/wire-client.ts';
 

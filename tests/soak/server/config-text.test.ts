@@ -1,8 +1,8 @@
 import assert from 'node:assert/strict';
 import { formatQuorumConfig, parseQuorumConfig, QuorumConfigError } from '@meerkat/engine';
-import { runJava } from '../../harness/java-programs.ts';
-import { peerTest } from '../../harness/peers.ts';
 import { Draws } from '../../support/draws.ts';
+import { runJava } from '../../support/java-programs.ts';
+import { peerTest } from '../../support/peers.ts';
 
 /*
  * Java and Meerkat members must print the same content of the config node: with the order of Java's

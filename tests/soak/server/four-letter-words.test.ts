@@ -3,11 +3,11 @@ import { cpSync } from 'node:fs';
 import { connect } from '@meerkat/client';
 import { AddWatchMode, OpCode } from '@meerkat/protocol';
 import { operations as op } from '@meerkat/simulator';
-import { fourLetterWord } from '../../harness/four-letter-words.ts';
-import { temporaryDirectory } from '../../harness/paths.ts';
-import { peerTest } from '../../harness/peers.ts';
-import { defaultTarget, type ServerProcess, withServer } from '../../harness/server-process.ts';
+import { fourLetterWord } from '../../support/four-letter-words.ts';
+import { temporaryDirectory } from '../../support/paths.ts';
+import { peerTest } from '../../support/peers.ts';
 import { encodeRequest } from '../../support/requests.ts';
+import { defaultTarget, type ServerProcess, withServer } from '../../support/server-process.ts';
 import { RawConnection } from '../../support/wire.ts';
 import { WireClient } from '../../support/wire-client.ts';
 

@@ -2,10 +2,10 @@ import assert from 'node:assert/strict';
 import { randomBytes } from 'node:crypto';
 import type { TestContext } from 'node:test';
 import { connect, type ZooKeeper } from '@meerkat/client';
-import { SocketStream } from '#packages/server/dist/listener/socket-stream.js';
-import { peerTest } from '../../harness/peers.ts';
-import { until } from '../../harness/until.ts';
+import { SocketStream } from '#packages/server/src/listener/socket-stream.ts';
+import { peerTest } from '../../support/peers.ts';
 import { type Settings, TlsServer, watchWorkers } from '../../support/security/tls-server.ts';
+import { until } from '../../support/until.ts';
 
 /* Plain connections in I/O threads. The server also has TLS, whose threads are separate. */
 

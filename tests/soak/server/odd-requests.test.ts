@@ -1,10 +1,6 @@
 import assert from 'node:assert/strict';
 import type { TestContext } from 'node:test';
 import { OpCode } from '@meerkat/protocol';
-import { Ensemble } from '../../harness/ensemble.ts';
-import { peerTest } from '../../harness/peers.ts';
-import { defaultTarget, ServerProcess, type Target } from '../../harness/server-process.ts';
-import { inTime } from '../../harness/until.ts';
 import {
   followerDifferences,
   type OddDifference,
@@ -13,6 +9,10 @@ import {
 import { type HandshakeOutcome, oddHandshakes } from '../../support/differential/odd-handshakes.ts';
 import { type OddOutcome, OddProbe } from '../../support/differential/odd-probe.ts';
 import { type OddRequest, oddRequests } from '../../support/differential/odd-requests.ts';
+import { Ensemble } from '../../support/ensemble.ts';
+import { peerTest } from '../../support/peers.ts';
+import { defaultTarget, ServerProcess, type Target } from '../../support/server-process.ts';
+import { inTime } from '../../support/until.ts';
 
 /*
  * Replaces each value of each request record by null, an empty value or an invalid length, or

@@ -2,9 +2,9 @@ import assert from 'node:assert/strict';
 import { writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { ConfigurationError, readConfigurationFile, type ServerConfig } from '@meerkat/server';
-import { runJava } from '../../harness/java-programs.ts';
-import { temporaryDirectory } from '../../harness/paths.ts';
-import { peerTest } from '../../harness/peers.ts';
+import { runJava } from '../../support/java-programs.ts';
+import { temporaryDirectory } from '../../support/paths.ts';
+import { peerTest } from '../../support/peers.ts';
 import {
   fileSettings,
   type KnownSetting,

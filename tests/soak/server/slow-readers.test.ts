@@ -2,9 +2,9 @@ import assert from 'node:assert/strict';
 import type { TestContext } from 'node:test';
 import { OpCode } from '@meerkat/protocol';
 import { operations } from '@meerkat/simulator';
-import { peerTest } from '../../harness/peers.ts';
-import { until } from '../../harness/until.ts';
+import { peerTest } from '../../support/peers.ts';
 import { pki, TlsServer } from '../../support/security/tls-server.ts';
+import { until } from '../../support/until.ts';
 import { WireClient } from '../../support/wire-client.ts';
 
 /* A client that does not read, in each place where its socket can be. */

@@ -1,12 +1,12 @@
 import assert from 'node:assert/strict';
 import type { TestContext } from 'node:test';
 import { BroadcastChannel } from 'node:worker_threads';
-import { serverLimits } from '#packages/server/dist/base/limits.js';
-import { IoThread } from '#packages/server/dist/threads/io-thread.js';
-import type { ProgramTypes } from '#packages/server/dist/threads/records.js';
-import { peerTest } from '../../harness/peers.ts';
-import { until } from '../../harness/until.ts';
+import { serverLimits } from '#packages/server/src/base/limits.ts';
+import { IoThread } from '#packages/server/src/threads/io-thread.ts';
+import type { ProgramTypes } from '#packages/server/src/threads/records.ts';
+import { peerTest } from '../../support/peers.ts';
 import { pki, putFile, TlsServer } from '../../support/security/tls-server.ts';
+import { until } from '../../support/until.ts';
 import { ConnectionClosedError, type HandshakeOptions, RawConnection } from '../../support/wire.ts';
 
 /* The limits of connections while I/O threads are stuck, before they are replaced. */

@@ -1,8 +1,8 @@
 import { mkdirSync, rmSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
-import { fourLetterWord, isServing } from '../../harness/four-letter-words.ts';
-import { freePort } from '../../harness/ports.ts';
-import { until } from '../../harness/until.ts';
+import { fourLetterWord, isServing } from '../../support/four-letter-words.ts';
+import { freePort } from '../../support/ports.ts';
+import { until } from '../../support/until.ts';
 import { netty, propertiesOf, readSettings, type Settings, SuiteServers } from './suite-servers.ts';
 
 /** Carries out the orders of the C client's suite, with the settings that its tests expect. */

@@ -1,9 +1,9 @@
 import { cpSync, mkdirSync, readFileSync, symlinkSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
-import { runProgram, runProgramOk } from '../../harness/child-processes.ts';
-import { repositoryRoot, temporaryDirectory, zooKeeperSourcePath } from '../../harness/paths.ts';
-import { zooKeeperClassPath } from '../../harness/peers.ts';
-import { freePort } from '../../harness/ports.ts';
+import { runProgram, runProgramOk } from '../../support/child-processes.ts';
+import { repositoryRoot, temporaryDirectory, zooKeeperSourcePath } from '../../support/paths.ts';
+import { zooKeeperClassPath } from '../../support/peers.ts';
+import { freePort } from '../../support/ports.ts';
 import { CServers } from './c-servers.ts';
 import type { SuiteRun } from './suite-results.ts';
 

@@ -1,5 +1,5 @@
 import { describe } from 'node:test';
-import { peerTest } from '../../harness/peers.ts';
+import { peerTest } from '../../support/peers.ts';
 import { CSuite } from './c-suite.ts';
 import { overTls, runKazooSuite, startKazooRealm, withSasl } from './kazoo-suite.ts';
 import { assertPasses, compareWithJava } from './suite-results.ts';

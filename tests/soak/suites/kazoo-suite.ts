@@ -1,9 +1,9 @@
 import { readFileSync, symlinkSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
-import { runProgram } from '../../harness/child-processes.ts';
-import { repositoryRoot, temporaryDirectory } from '../../harness/paths.ts';
-import { pythonPath } from '../../harness/peers.ts';
-import { freePort } from '../../harness/ports.ts';
+import { runProgram } from '../../support/child-processes.ts';
+import { repositoryRoot, temporaryDirectory } from '../../support/paths.ts';
+import { pythonPath } from '../../support/peers.ts';
+import { freePort } from '../../support/ports.ts';
 import { TestKdc } from '../../support/security/kdc.ts';
 import { TestAuthority } from '../../support/security/pki.ts';
 import type { SuiteRun } from './suite-results.ts';

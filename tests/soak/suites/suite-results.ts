@@ -2,8 +2,8 @@ import assert from 'node:assert/strict';
 import { readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import type { TestContext } from 'node:test';
-import { repositoryRoot } from '../../harness/paths.ts';
-import { defaultTarget } from '../../harness/server-process.ts';
+import { repositoryRoot } from '../../support/paths.ts';
+import { defaultTarget } from '../../support/server-process.ts';
 
 /** The result of one run of a foreign test suite. */
 export interface SuiteRun {

@@ -2,11 +2,11 @@ import { once } from 'node:events';
 import { readFileSync, writeFileSync } from 'node:fs';
 import { type AddressInfo, createServer } from 'node:net';
 import { createInterface } from 'node:readline';
-import { javaServerArguments } from '../../harness/peers.ts';
-import { isListening } from '../../harness/ports.ts';
-import { RunningProgram } from '../../harness/running-program.ts';
-import { defaultTarget } from '../../harness/server-process.ts';
-import { until } from '../../harness/until.ts';
+import { javaServerArguments } from '../../support/peers.ts';
+import { isListening } from '../../support/ports.ts';
+import { RunningProgram } from '../../support/running-program.ts';
+import { defaultTarget } from '../../support/server-process.ts';
+import { until } from '../../support/until.ts';
 
 /** Keys of zoo.cfg, or properties of the JVM. */
 export type Settings = Readonly<Record<string, string | number>>;

@@ -1,9 +1,9 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { operations } from '@meerkat/simulator';
-import { Ensemble } from '../../harness/ensemble.ts';
-import { meerkatCommand } from '../../harness/running-program.ts';
+import { Ensemble } from '../../support/ensemble.ts';
 import { buildRelease, newestRelease } from '../../support/releases.ts';
+import { meerkatCommand } from '../../support/running-program.ts';
 import { quotaOf, untilRefused } from '../../support/small-member.ts';
 import { WireClient } from '../../support/wire-client.ts';
 

@@ -2,10 +2,7 @@ import assert from 'node:assert/strict';
 import { readFileSync } from 'node:fs';
 import { test } from 'node:test';
 import { connect } from '@meerkat/client';
-import { Ensemble } from '../../harness/ensemble.ts';
-import { meerkatCommand } from '../../harness/running-program.ts';
-import type { ServerProcess } from '../../harness/server-process.ts';
-import { until } from '../../harness/until.ts';
+import { Ensemble } from '../../support/ensemble.ts';
 import { Load } from '../../support/load-client.ts';
 import {
   buildRelease,
@@ -14,8 +11,11 @@ import {
   releaseRevision,
 } from '../../support/releases.ts';
 import { replaceAll } from '../../support/replace-all.ts';
+import { meerkatCommand } from '../../support/running-program.ts';
 import { takesSession } from '../../support/security/computed-password.ts';
+import type { ServerProcess } from '../../support/server-process.ts';
 import { assertSameTrees } from '../../support/trees.ts';
+import { until } from '../../support/until.ts';
 
 /*
  * Replaces three members of the newest release by the present code one by one, and back, while

@@ -2,9 +2,6 @@ import assert from 'node:assert/strict';
 import { randomBytes } from 'node:crypto';
 import { writeFileSync } from 'node:fs';
 import { join } from 'node:path';
-import { runProgramOk } from '../../harness/child-processes.ts';
-import { runMeerkatOk } from '../../harness/meerkat.ts';
-import { condaTest } from '../../release/support/conda-tools.ts';
 import { backup } from '../../support/archive/backup-commands.ts';
 import { startSeaweedFs } from '../../support/archive/seaweedfs.ts';
 import {
@@ -12,6 +9,9 @@ import {
   createZnodes,
   fetchedDirectory,
 } from '../../support/archive/stored-backup.ts';
+import { runProgramOk } from '../../support/child-processes.ts';
+import { runMeerkatOk } from '../../support/meerkat.ts';
+import { condaTest } from '../../support/release/conda-tools.ts';
 import { buildRelease, newestRelease } from '../../support/releases.ts';
 import { treeOf } from '../../support/trees.ts';
 

@@ -2,7 +2,6 @@ import assert from 'node:assert/strict';
 import { join } from 'node:path';
 import { after, before, test } from 'node:test';
 import { creatorAllAcl, NoAuthError } from '@meerkat/client';
-import { until } from '../../harness/until.ts';
 import {
   admitsObserver,
   allDoors,
@@ -12,6 +11,7 @@ import {
 import { InitEnsemble } from '../../support/security/init-ensemble.ts';
 import { openFiles } from '../../support/stored-data.ts';
 import { unpackRelease } from '../../support/stored-releases.ts';
+import { until } from '../../support/until.ts';
 
 /*
  * The present code runs a stored folder of `meerkat init` of 0.7.0. Its certificates do not name

@@ -1,9 +1,8 @@
 import assert from 'node:assert/strict';
 import { after, before, test } from 'node:test';
 import { creatorAllAcl, NoAuthError } from '@meerkat/client';
-import type { Command } from '../../harness/running-program.ts';
-import { until } from '../../harness/until.ts';
 import { buildRelease } from '../../support/releases.ts';
+import type { Command } from '../../support/running-program.ts';
 import {
   admitsObserver,
   allDoors,
@@ -11,6 +10,7 @@ import {
   openDoors,
 } from '../../support/security/doors.ts';
 import { InitEnsemble, memberIds } from '../../support/security/init-ensemble.ts';
+import { until } from '../../support/until.ts';
 
 /* An ensemble that `meerkat init` of the newest release has made. */
 

@@ -5,17 +5,17 @@ import { mkdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { test } from 'node:test';
 import { connect } from '@meerkat/client';
-import { track } from '../../harness/child-processes.ts';
-import { isServing } from '../../harness/four-letter-words.ts';
-import { temporaryDirectory } from '../../harness/paths.ts';
-import { peerTest, zooKeeperClassPath } from '../../harness/peers.ts';
-import { freePort } from '../../harness/ports.ts';
-import { type Command, meerkatCommand, RunningProgram } from '../../harness/running-program.ts';
-import { ServerProcess } from '../../harness/server-process.ts';
-import { until } from '../../harness/until.ts';
 import { adminKeys } from '../../support/admin/admin-servers.ts';
+import { track } from '../../support/child-processes.ts';
+import { isServing } from '../../support/four-letter-words.ts';
+import { temporaryDirectory } from '../../support/paths.ts';
+import { peerTest, zooKeeperClassPath } from '../../support/peers.ts';
+import { freePort } from '../../support/ports.ts';
 import { buildRelease } from '../../support/releases.ts';
+import { type Command, meerkatCommand, RunningProgram } from '../../support/running-program.ts';
+import { ServerProcess } from '../../support/server-process.ts';
 import { runIn } from '../../support/stored-data.ts';
+import { until } from '../../support/until.ts';
 
 /* After the way back, the newest release reads the files that the present code has written. */
 

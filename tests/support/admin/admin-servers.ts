@@ -1,7 +1,7 @@
 import type { TestContext } from 'node:test';
-import { Ensemble, type EnsembleOptions } from '../../harness/ensemble.ts';
-import { freePort } from '../../harness/ports.ts';
-import { type ServerOptions, ServerProcess, type Target } from '../../harness/server-process.ts';
+import { Ensemble, type EnsembleOptions } from '../ensemble.ts';
+import { freePort } from '../ports.ts';
+import { type ServerOptions, ServerProcess, type Target } from '../server-process.ts';
 
 /** A standalone server with an admin port. */
 export interface AdminServer {

@@ -1,5 +1,5 @@
 import type { Cluster } from '@meerkat/api';
-import { until } from '../../harness/until.ts';
+import { until } from '../until.ts';
 import { request } from './http.ts';
 
 /** Waits until a member's description of the cluster meets a condition, and returns it. */

@@ -3,8 +3,8 @@ import { readFileSync, writeFileSync } from 'node:fs';
 import { type AddressInfo, createServer } from 'node:net';
 import { join } from 'node:path';
 import type { TestContext } from 'node:test';
-import { repositoryRoot, temporaryDirectory } from '../../harness/paths.ts';
-import { RunningProgram } from '../../harness/running-program.ts';
+import { repositoryRoot, temporaryDirectory } from '../paths.ts';
+import { RunningProgram } from '../running-program.ts';
 
 /** Writes the configuration of `npm start` with a free client port and further lines. */
 export function configure(lines: readonly string[]): string {

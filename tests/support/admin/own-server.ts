@@ -3,9 +3,9 @@ import { readFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import type { TestContext } from 'node:test';
 import { fileURLToPath } from 'node:url';
-import { temporaryDirectory } from '../../harness/paths.ts';
-import { freePort } from '../../harness/ports.ts';
-import { meerkatCommand, RunningProgram } from '../../harness/running-program.ts';
+import { temporaryDirectory } from '../paths.ts';
+import { freePort } from '../ports.ts';
+import { meerkatCommand, RunningProgram } from '../running-program.ts';
 import { configure } from './default-server.ts';
 
 /** The server of `npm start` on free ports, run by an account with a list of servers of its own. */

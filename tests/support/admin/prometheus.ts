@@ -2,10 +2,10 @@ import assert from 'node:assert/strict';
 import { writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import type { TestContext } from 'node:test';
-import { temporaryDirectory } from '../../harness/paths.ts';
-import { freePort } from '../../harness/ports.ts';
-import { RunningProgram } from '../../harness/running-program.ts';
-import { until } from '../../harness/until.ts';
+import { temporaryDirectory } from '../paths.ts';
+import { freePort } from '../ports.ts';
+import { RunningProgram } from '../running-program.ts';
+import { until } from '../until.ts';
 import { request } from './http.ts';
 
 /** Waits until each query returns a number other than NaN. */

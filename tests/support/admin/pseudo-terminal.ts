@@ -2,9 +2,9 @@ import assert from 'node:assert/strict';
 import { type ChildProcessWithoutNullStreams, spawn } from 'node:child_process';
 import type { TestContext } from 'node:test';
 import { stripVTControlCharacters } from 'node:util';
-import { track } from '../../harness/child-processes.ts';
-import { repositoryRoot } from '../../harness/paths.ts';
-import { until } from '../../harness/until.ts';
+import { track } from '../child-processes.ts';
+import { repositoryRoot } from '../paths.ts';
+import { until } from '../until.ts';
 
 /** The PATH with `meerkat`. */
 export const pathWithMeerkat = `${repositoryRoot}node_modules/.bin:${process.env.PATH}`;

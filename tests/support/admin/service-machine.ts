@@ -1,10 +1,10 @@
 import { writeFileSync } from 'node:fs';
 import { delimiter, join } from 'node:path';
-import { temporaryDirectory } from '../../harness/paths.ts';
+import { temporaryDirectory } from '../paths.ts';
 
 /** The variable with which a command finds no server on the default ports, as of `npm start`. */
 export const withoutDefaultPorts = {
-  NODE_OPTIONS: `${process.env.NODE_OPTIONS ?? ''} --import=${new URL('closed-default-ports.js', import.meta.url).href}`,
+  NODE_OPTIONS: `${process.env.NODE_OPTIONS ?? ''} --import=${new URL('closed-default-ports.ts', import.meta.url).href}`,
 };
 
 /** Returns the variables of a machine whose service starts with a zoo.cfg. */

@@ -2,7 +2,7 @@ import type { TestContext } from 'node:test';
 import type { AnySession, EndedSession } from '@meerkat/api';
 import { connect, type ZooKeeper } from '@meerkat/client';
 import { formatLong } from '@meerkat/protocol';
-import { until } from '../../harness/until.ts';
+import { until } from '../until.ts';
 import { RawConnection } from '../wire.ts';
 import { ApiUser } from './api-user.ts';
 import { request } from './http.ts';

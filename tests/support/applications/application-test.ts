@@ -1,7 +1,7 @@
 import type { TestContext } from 'node:test';
-import { Ensemble, type EnsembleOptions } from '../../harness/ensemble.ts';
-import { type Application, type PeerName, peerTest } from '../../harness/peers.ts';
-import type { Target } from '../../harness/server-process.ts';
+import { Ensemble, type EnsembleOptions } from '../ensemble.ts';
+import { type Application, type PeerName, peerTest } from '../peers.ts';
+import type { Target } from '../server-process.ts';
 
 /** Options of the test of an application. */
 export interface ApplicationTestOptions {

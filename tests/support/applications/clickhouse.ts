@@ -1,8 +1,8 @@
 import { writeFileSync } from 'node:fs';
 import { join } from 'node:path';
-import { applicationPath, temporaryDirectory } from '../../harness/paths.ts';
-import { pythonPath } from '../../harness/peers.ts';
 import { Partner } from '../partner.ts';
+import { applicationPath, temporaryDirectory } from '../paths.ts';
+import { pythonPath } from '../peers.ts';
 import { sourcesOf } from './programs.ts';
 
 /** Returns the rows of a query, with tabs between their values. */

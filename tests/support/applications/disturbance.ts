@@ -1,6 +1,6 @@
-import type { Ensemble } from '../../harness/ensemble.ts';
-import type { ServerProcess, Target } from '../../harness/server-process.ts';
+import type { Ensemble } from '../ensemble.ts';
 import { replaceAll } from '../replace-all.ts';
+import type { ServerProcess, Target } from '../server-process.ts';
 
 /** Resolves when the application has done further work, at best work that needs ZooKeeper. */
 export type Progress = () => Promise<unknown>;

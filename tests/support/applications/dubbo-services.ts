@@ -2,9 +2,9 @@ import { writeFileSync } from 'node:fs';
 import { hostname } from 'node:os';
 import { join } from 'node:path';
 import type { TestContext } from 'node:test';
-import { temporaryDirectory } from '../../harness/paths.ts';
-import { freePort } from '../../harness/ports.ts';
-import type { RunningProgram } from '../../harness/running-program.ts';
+import { temporaryDirectory } from '../paths.ts';
+import { freePort } from '../ports.ts';
+import type { RunningProgram } from '../running-program.ts';
 import { applicationPatienceMs, type JvmOptions, jvmArguments, startJvm } from './programs.ts';
 
 /** A process that provides the service. */

@@ -1,7 +1,7 @@
 import type { TestContext } from 'node:test';
-import { temporaryDirectory } from '../../harness/paths.ts';
-import { freePort } from '../../harness/ports.ts';
-import type { RunningProgram } from '../../harness/running-program.ts';
+import { temporaryDirectory } from '../paths.ts';
+import { freePort } from '../ports.ts';
+import type { RunningProgram } from '../running-program.ts';
 import { hadoopSite } from './hadoop-site.ts';
 import { applicationPatienceMs, type JvmOptions, startJvm } from './programs.ts';
 

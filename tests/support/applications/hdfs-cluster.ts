@@ -2,10 +2,10 @@ import assert from 'node:assert/strict';
 import { cpSync, mkdirSync } from 'node:fs';
 import { join } from 'node:path';
 import type { TestContext } from 'node:test';
-import { temporaryDirectory } from '../../harness/paths.ts';
-import { freePort } from '../../harness/ports.ts';
-import type { RunningProgram } from '../../harness/running-program.ts';
-import { until } from '../../harness/until.ts';
+import { temporaryDirectory } from '../paths.ts';
+import { freePort } from '../ports.ts';
+import type { RunningProgram } from '../running-program.ts';
+import { until } from '../until.ts';
 import { hadoopSite } from './hadoop-site.ts';
 import { applicationPatienceMs, type JvmOptions, startJvm } from './programs.ts';
 

@@ -1,11 +1,11 @@
 import assert from 'node:assert/strict';
 import { readFileSync } from 'node:fs';
 import type { LockList } from '@meerkat/api';
-import type { Ensemble, EnsembleOptions } from '../../harness/ensemble.ts';
-import { runMeerkatOk } from '../../harness/meerkat.ts';
-import { freePort } from '../../harness/ports.ts';
-import { parseConfig, type Target } from '../../harness/server-process.ts';
 import { adminKeys } from '../admin/admin-servers.ts';
+import type { Ensemble, EnsembleOptions } from '../ensemble.ts';
+import { runMeerkatOk } from '../meerkat.ts';
+import { freePort } from '../ports.ts';
+import { parseConfig, type Target } from '../server-process.ts';
 
 /** An election of an application, with the names of its leader and its standbys. */
 export interface NamedElection {

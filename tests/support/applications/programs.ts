@@ -1,10 +1,10 @@
 import { readdirSync } from 'node:fs';
 import { join } from 'node:path';
 import type { TestContext } from 'node:test';
-import { runProgramOk } from '../../harness/child-processes.ts';
-import { applicationPath, programsDirectory, temporaryDirectory } from '../../harness/paths.ts';
-import { type Application, java17Path, quickStart } from '../../harness/peers.ts';
-import { RunningProgram } from '../../harness/running-program.ts';
+import { runProgramOk } from '../child-processes.ts';
+import { applicationPath, programsDirectory, temporaryDirectory } from '../paths.ts';
+import { type Application, java17Path, quickStart } from '../peers.ts';
+import { RunningProgram } from '../running-program.ts';
 
 /** Timeout of a step of an application, such as its start on a busy machine, ms. */
 export const applicationPatienceMs = 240_000;

@@ -1,10 +1,10 @@
 import { copyFileSync } from 'node:fs';
 import { join } from 'node:path';
 import type { TestContext } from 'node:test';
-import { temporaryDirectory } from '../../harness/paths.ts';
-import { freePort } from '../../harness/ports.ts';
-import type { RunningProgram } from '../../harness/running-program.ts';
 import type { Servers } from '../clients.ts';
+import { temporaryDirectory } from '../paths.ts';
+import { freePort } from '../ports.ts';
+import type { RunningProgram } from '../running-program.ts';
 import { applicationPatienceMs, type JvmOptions, sourcesOf, startJvm } from './programs.ts';
 import { Workload } from './workload.ts';
 import { untilValue } from './znodes.ts';

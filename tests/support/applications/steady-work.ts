@@ -1,6 +1,6 @@
 import type { TestContext } from 'node:test';
 import { setTimeout as delay } from 'node:timers/promises';
-import { until } from '../../harness/until.ts';
+import { until } from '../until.ts';
 import { applicationPatienceMs } from './programs.ts';
 
 /** The pause between two steps, which leaves the processor to the servers, ms. */

@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
-import type { Application } from '../../harness/peers.ts';
 import { Partner } from '../partner.ts';
+import type { Application } from '../peers.ts';
 import { applicationPatienceMs, type JvmOptions, jdkProgram, jvmArguments } from './programs.ts';
 
 /** A client of Kafka or Solr that writes all the time, and remembers the acknowledged writes. */

@@ -1,12 +1,12 @@
 import assert from 'node:assert/strict';
 import { join } from 'node:path';
 import { NoNodeError } from '@meerkat/client';
-import type { Ensemble } from '../../harness/ensemble.ts';
-import { runMeerkatOk } from '../../harness/meerkat.ts';
-import { temporaryDirectory } from '../../harness/paths.ts';
-import { until } from '../../harness/until.ts';
 import { backup } from '../archive/backup-commands.ts';
 import { type Servers, withClient } from '../clients.ts';
+import type { Ensemble } from '../ensemble.ts';
+import { runMeerkatOk } from '../meerkat.ts';
+import { temporaryDirectory } from '../paths.ts';
+import { until } from '../until.ts';
 import { applicationPatienceMs } from './programs.ts';
 
 /** The session of each child of a znode, such as the registrations of brokers. */

@@ -1,8 +1,8 @@
 import { writeFileSync } from 'node:fs';
 import { devNull } from 'node:os';
 import { join } from 'node:path';
-import { S3Store } from '#packages/archive/dist/node/s3-store.js';
-import { temporaryDirectory } from '../../harness/paths.ts';
+import { S3Store } from '#packages/archive/src/node/s3-store.ts';
+import { temporaryDirectory } from '../paths.ts';
 
 /** Variables of a process. */
 export type Environment = Readonly<Record<string, string>>;

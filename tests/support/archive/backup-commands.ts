@@ -3,10 +3,10 @@ import { once } from 'node:events';
 import { createInterface } from 'node:readline';
 import type { TestContext } from 'node:test';
 import type { ArchiverStatus } from '@meerkat/archive';
-import { track } from '../../harness/child-processes.ts';
-import { runMeerkat, runMeerkatOk } from '../../harness/meerkat.ts';
-import { meerkatPath } from '../../harness/paths.ts';
-import { until } from '../../harness/until.ts';
+import { track } from '../child-processes.ts';
+import { runMeerkat, runMeerkatOk } from '../meerkat.ts';
+import { meerkatPath } from '../shipped-command.ts';
+import { until } from '../until.ts';
 
 type Environment = Readonly<Record<string, string>>;
 

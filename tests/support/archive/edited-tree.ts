@@ -16,8 +16,8 @@ import {
   Written,
   writeParts,
 } from '@meerkat/subtree';
-import { openSource } from '#packages/cli/dist/past/open-source.js';
-import { until } from '../../harness/until.ts';
+import { openSource } from '#packages/cli/src/past/open-source.ts';
+import { until } from '../until.ts';
 
 /** A server, or a member of an ensemble. */
 interface Server {

@@ -2,7 +2,7 @@ import { createServer, request as forward, type IncomingMessage } from 'node:htt
 import { connect } from 'node:net';
 import type { Duplex } from 'node:stream';
 import type { TestContext } from 'node:test';
-import { listenOnLoopback } from '../../harness/ports.ts';
+import { listenOnLoopback } from '../ports.ts';
 
 /** A forward proxy. Like a network with one way out, it leads only to ports of 127.0.0.1. */
 export class HttpProxy {

@@ -1,10 +1,10 @@
 import assert from 'node:assert/strict';
 import { cpSync, readFileSync } from 'node:fs';
 import { join } from 'node:path';
-import { runJava } from '../../harness/java-programs.ts';
-import { runMeerkatOk } from '../../harness/meerkat.ts';
-import { temporaryDirectory } from '../../harness/paths.ts';
-import { javaZooKeeperVersion } from '../../harness/peers.ts';
+import { runJava } from '../java-programs.ts';
+import { runMeerkatOk } from '../meerkat.ts';
+import { temporaryDirectory } from '../paths.ts';
+import { javaZooKeeperVersion } from '../peers.ts';
 
 /** A command of Meerkat, with arguments and input that Java's tool takes too. */
 export type ToolRun = readonly [command: keyof typeof classes, args: string, input?: string];

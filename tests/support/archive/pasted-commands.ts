@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict';
-import { runProgramOk } from '../../harness/child-processes.ts';
-import { meerkatPath } from '../../harness/paths.ts';
 import { pathWithMeerkat } from '../admin/pseudo-terminal.ts';
+import { runProgramOk } from '../child-processes.ts';
+import { meerkatPath } from '../shipped-command.ts';
 
 /** A name that a shell takes apart unless it is quoted. */
 export const awkwardName = `it's $HOME "a b"`;

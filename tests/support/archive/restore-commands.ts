@@ -1,5 +1,5 @@
 import assert from 'node:assert/strict';
-import { runMeerkat, runMeerkatOk } from '../../harness/meerkat.ts';
+import { runMeerkat, runMeerkatOk } from '../meerkat.ts';
 
 /** Runs `meerkat`, which has to succeed, and returns its output. */
 export async function meerkat(...args: string[]): Promise<string> {

@@ -2,7 +2,7 @@ import { createHash, randomUUID } from 'node:crypto';
 import { createServer, type IncomingMessage, type ServerResponse } from 'node:http';
 import { buffer } from 'node:stream/consumers';
 import type { TestContext } from 'node:test';
-import { listenOnLoopback } from '../../harness/ports.ts';
+import { listenOnLoopback } from '../ports.ts';
 import { awsEnvironment, type Environment } from './aws-environment.ts';
 
 /** An answer, or the handling of a response by the test. */

@@ -1,10 +1,10 @@
 import { writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { CreateBucketCommand, S3Client } from '@aws-sdk/client-s3';
-import { repositoryRoot, temporaryDirectory } from '../../harness/paths.ts';
-import { freePort } from '../../harness/ports.ts';
-import { RunningProgram } from '../../harness/running-program.ts';
-import { until } from '../../harness/until.ts';
+import { repositoryRoot, temporaryDirectory } from '../paths.ts';
+import { freePort } from '../ports.ts';
+import { RunningProgram } from '../running-program.ts';
+import { until } from '../until.ts';
 import { awsEnvironment, type Environment, openBucket } from './aws-environment.ts';
 
 /** A real S3 server on loopback. */

@@ -1,8 +1,8 @@
 import { join } from 'node:path';
 import type { TestContext } from 'node:test';
 import { connect, type ZooKeeper } from '@meerkat/client';
-import { temporaryDirectory } from '../../harness/paths.ts';
-import { type ServerOptions, ServerProcess } from '../../harness/server-process.ts';
+import { temporaryDirectory } from '../paths.ts';
+import { type ServerOptions, ServerProcess } from '../server-process.ts';
 import { backup } from './backup-commands.ts';
 
 /** The part of `backup list --json` that tests look at. */

@@ -5,11 +5,11 @@ import type { Cluster, ClusterBackup } from '@meerkat/api';
 import type { DrillEntry } from '@meerkat/archive';
 import { readStatus } from '@meerkat/archive/member-files';
 import { connect } from '@meerkat/client';
-import { freePort } from '../../harness/ports.ts';
-import type { Config, ServerOptions, ServerProcess } from '../../harness/server-process.ts';
-import { until } from '../../harness/until.ts';
 import { adminKeys } from '../admin/admin-servers.ts';
 import { request } from '../admin/http.ts';
+import { freePort } from '../ports.ts';
+import type { Config, ServerOptions, ServerProcess } from '../server-process.ts';
+import { until } from '../until.ts';
 import { type ConnectedServer, connectedServer, createZnodes } from './stored-backup.ts';
 
 /** The keys for a backup with short rounds. */

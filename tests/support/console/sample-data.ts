@@ -4,8 +4,8 @@ import type { TestContext } from 'node:test';
 import { gzipSync } from 'node:zlib';
 import { connect, creatorAllAcl, readAcl, type ZooKeeper } from '@meerkat/client';
 import { Mutex } from '@meerkat/client/recipes';
-import { listenOnLoopback } from '../../harness/ports.ts';
-import { until } from '../../harness/until.ts';
+import { listenOnLoopback } from '../ports.ts';
+import { until } from '../until.ts';
 
 /** The data of `/orders/config`. */
 export const sampleConfig = {

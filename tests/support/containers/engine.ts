@@ -3,10 +3,10 @@ import assert from 'node:assert/strict';
 import { cpSync, readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import type { TestContext } from 'node:test';
-import { programsDirectory, repositoryRoot, temporaryDirectory } from '../../harness/paths.ts';
-import { peerTest } from '../../harness/peers.ts';
 import { type Machine, startMachine } from '../machine/machine.ts';
 import { printed } from '../machine/operator.ts';
+import { programsDirectory, repositoryRoot, temporaryDirectory } from '../paths.ts';
+import { peerTest } from '../peers.ts';
 import { writeOwnImage } from './image-archives.ts';
 
 type Body = (machine: Machine, t: TestContext) => Promise<void>;

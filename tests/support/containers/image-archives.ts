@@ -5,11 +5,11 @@
 import { createHash } from 'node:crypto';
 import { cpSync, mkdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { dirname, join } from 'node:path';
-import { runProgramOk } from '../../harness/child-processes.ts';
-import { repositoryRoot, temporaryDirectory } from '../../harness/paths.ts';
-import { zooKeeperClassPath } from '../../harness/peers.ts';
-import { assembleImage, imageOf, imageRoot } from '../../release/image/support/image.ts';
-import { buildRelease, newestRelease } from '../releases.ts';
+import { runProgramOk } from '../child-processes.ts';
+import { repositoryRoot, temporaryDirectory } from '../paths.ts';
+import { zooKeeperClassPath } from '../peers.ts';
+import { assembleImage, imageOf, imageRoot } from '../release/image/image.ts';
+import { buildRelease, newestRelease, releaseFolder } from '../releases.ts';
 
 /** Writes an archive with one layer, and the settings of each of its names. */
 export async function writeArchive(
@@ -42,8 +42,8 @@ export async function writeOwnImage(file: string): Promise<void> {
 
 /** The image of the newest release. Returns the folder with its sources. */
 export async function writeReleaseImage(file: string): Promise<string> {
-  const [, command = ''] = await buildRelease();
-  const tree = join(command, '../../../..');
+  await buildRelease();
+  const tree = releaseFolder;
   const program = join(tree, 'tools/release/artifacts.mjs');
   await runProgramOk(process.execPath, [program, 'executable'], { cwd: tree, timeoutMs: 600_000 });
   const root = await assembleImage(tree, join(tree, '.build/release/executable'));

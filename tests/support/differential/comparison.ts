@@ -1,4 +1,4 @@
-import { type ServerOptions, ServerProcess, type Target } from '../../harness/server-process.ts';
+import { type ServerOptions, ServerProcess, type Target } from '../server-process.ts';
 import type { CanonicalFrame } from './canonical-reply.ts';
 import { firstSteps, type GeneratorOptions, StepGenerator } from './generator.ts';
 import type { KnownDifference } from './known-differences.ts';

@@ -1,6 +1,6 @@
 import type { TestContext } from 'node:test';
-import { peerTest } from '../../harness/peers.ts';
-import { defaultTarget } from '../../harness/server-process.ts';
+import { peerTest } from '../peers.ts';
+import { defaultTarget } from '../server-process.ts';
 import { type ComparisonOptions, compareServers, type Disagreement } from './comparison.ts';
 import { knownDifferences } from './known-differences.ts';
 import { shrink } from './shrink.ts';

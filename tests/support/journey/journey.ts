@@ -5,9 +5,8 @@ import { join } from 'node:path';
 import { createInterface } from 'node:readline';
 import { fileURLToPath } from 'node:url';
 import type { Cluster } from '@meerkat/api';
-
-import { until } from '../../harness/until.ts';
 import { scriptsOf } from '../guides.ts';
+import { until } from '../until.ts';
 import { hasPackage, Machines, operator } from './machines.ts';
 
 /** The answer of the application to a command. */
@@ -102,7 +101,7 @@ export class Journey {
 
   /** Starts the application, with the files in a directory of the operator. */
   async startWriter(directory: string): Promise<void> {
-    const program = fileURLToPath(new URL('writer.js', import.meta.url));
+    const program = fileURLToPath(new URL('writer.ts', import.meta.url));
     const script = `exec "${process.execPath}" "${program}" ${directory}`;
     const writer = this.machines.start(operator, script);
     writer.stderr.pipe(process.stderr);

@@ -14,13 +14,9 @@ import {
 import { dirname, join, relative } from 'node:path';
 import { shellWord } from '@meerkat/protocol';
 import { NamespaceNetwork } from '../../chaos/namespace-network.ts';
-import { type ProgramResult, runProgram, track } from '../../harness/child-processes.ts';
-import {
-  meerkatPath,
-  programsDirectory,
-  repositoryRoot,
-  temporaryDirectory,
-} from '../../harness/paths.ts';
+import { type ProgramResult, runProgram, track } from '../child-processes.ts';
+import { programsDirectory, repositoryRoot, temporaryDirectory } from '../paths.ts';
+import { meerkatPath } from '../shipped-command.ts';
 
 /** The number of the operator's machine. Those of the members are their ids. */
 export const operator = 9;

@@ -3,9 +3,9 @@ import { cpSync, existsSync, readdirSync, realpathSync, renameSync } from 'node:
 import { dirname, join } from 'node:path';
 import type { TestContext } from 'node:test';
 import { shellWord } from '@meerkat/protocol';
-import { repositoryRoot } from '../../harness/paths.ts';
-import { javaServerArguments } from '../../harness/peers.ts';
-import { until } from '../../harness/until.ts';
+import { repositoryRoot } from '../paths.ts';
+import { javaServerArguments } from '../peers.ts';
+import { until } from '../until.ts';
 import { Journey } from './journey.ts';
 import type { Layout } from './layouts.ts';
 import { hasPackage, operator } from './machines.ts';

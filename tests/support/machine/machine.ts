@@ -5,10 +5,10 @@ import { appendFileSync, readdirSync, readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { createInterface } from 'node:readline';
 import type { TestContext } from 'node:test';
-import { runProgramOk, track } from '../../harness/child-processes.ts';
-import { guestPath, programsDirectory, temporaryDirectory } from '../../harness/paths.ts';
-import { peerTest } from '../../harness/peers.ts';
-import { artifactsOf } from '../../release/support/artifacts.ts';
+import { runProgramOk, track } from '../child-processes.ts';
+import { guestPath, programsDirectory, temporaryDirectory } from '../paths.ts';
+import { peerTest } from '../peers.ts';
+import { artifactsOf } from '../release/artifacts.ts';
 
 export type CgroupVersion = 1 | 2;
 

@@ -3,7 +3,7 @@ import type { BrowserContextOptions, Page } from 'playwright-core';
 import {
   type PlaygroundServer,
   startPlaygroundServer,
-} from '#packages/cli/dist/commands/playground/playground-server.js';
+} from '#packages/cli/src/commands/playground/playground-server.ts';
 import { openPage } from '../browser.ts';
 
 let server: Promise<PlaygroundServer> | undefined;

@@ -2,11 +2,11 @@ import assert from 'node:assert/strict';
 import { appendFileSync, cpSync, readdirSync, readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { connect, type ZooKeeper } from '@meerkat/client';
-import type { ProgramOptions } from '../../harness/child-processes.ts';
-import { temporaryDirectory } from '../../harness/paths.ts';
-import { freePort } from '../../harness/ports.ts';
-import { type Command, RunningProgram } from '../../harness/running-program.ts';
-import { patienceMs } from '../../harness/until.ts';
+import type { ProgramOptions } from '../child-processes.ts';
+import { temporaryDirectory } from '../paths.ts';
+import { freePort } from '../ports.ts';
+import { type Command, RunningProgram } from '../running-program.ts';
+import { patienceMs } from '../until.ts';
 
 /** The ids of the members. */
 export const memberIds: readonly number[] = [1, 2, 3];

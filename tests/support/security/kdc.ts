@@ -1,9 +1,9 @@
 import { writeFileSync } from 'node:fs';
 import { join } from 'node:path';
-import { runProgramOk } from '../../harness/child-processes.ts';
-import { temporaryDirectory } from '../../harness/paths.ts';
-import { freePort } from '../../harness/ports.ts';
-import { RunningProgram } from '../../harness/running-program.ts';
+import { runProgramOk } from '../child-processes.ts';
+import { temporaryDirectory } from '../paths.ts';
+import { freePort } from '../ports.ts';
+import { RunningProgram } from '../running-program.ts';
 
 /** The default realm of `TestKdc`. */
 export const realm = 'LAB.EXAMPLE';

@@ -1,6 +1,6 @@
 import { writeFileSync } from 'node:fs';
 import { join } from 'node:path';
-import { temporaryDirectory } from '../../harness/paths.ts';
+import { temporaryDirectory } from '../paths.ts';
 
 /**
  * Returns the environment of a process in whose threads the handles of sockets lack a private

@@ -7,10 +7,10 @@ import type { TestContext } from 'node:test';
 import { type ConnectionOptions, connect as connectTls } from 'node:tls';
 import { encodeInitialMessage } from '@meerkat/engine';
 import { createLog, readConfigurationFile, startServer } from '@meerkat/server';
-import { fourLetterWord } from '../../harness/four-letter-words.ts';
-import { temporaryDirectory } from '../../harness/paths.ts';
-import { freePort } from '../../harness/ports.ts';
-import { until } from '../../harness/until.ts';
+import { fourLetterWord } from '../four-letter-words.ts';
+import { temporaryDirectory } from '../paths.ts';
+import { freePort } from '../ports.ts';
+import { until } from '../until.ts';
 
 /** Keys of zoo.cfg. */
 export type Settings = Readonly<Record<string, string | number | boolean>>;

@@ -3,7 +3,7 @@ import { generateKeyPairSync, hash } from 'node:crypto';
 import { existsSync, readFileSync, writeFileSync } from 'node:fs';
 import { isIP } from 'node:net';
 import { join } from 'node:path';
-import { temporaryDirectory } from '../../harness/paths.ts';
+import { temporaryDirectory } from '../paths.ts';
 
 /*
  * Certificates for tests, in temporary directories. OpenSSL and keytool make them, so that Meerkat

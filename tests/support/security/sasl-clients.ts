@@ -2,10 +2,11 @@
 import { writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import type { SaslCredential } from '@meerkat/client';
-import { runProgramOk } from '../../harness/child-processes.ts';
-import { meerkatPath, programsDirectory, temporaryDirectory } from '../../harness/paths.ts';
-import { pythonPath, zooKeeperClassPath } from '../../harness/peers.ts';
+import { runProgramOk } from '../child-processes.ts';
 import { withClient } from '../clients.ts';
+import { programsDirectory, temporaryDirectory } from '../paths.ts';
+import { pythonPath, zooKeeperClassPath } from '../peers.ts';
+import { meerkatPath } from '../shipped-command.ts';
 
 type Properties = Readonly<Record<string, string>>;
 

@@ -3,7 +3,7 @@ import { createHash } from 'node:crypto';
 import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { OpCode } from '@meerkat/protocol';
-import { repositoryRoot } from '../../harness/paths.ts';
+import { repositoryRoot } from '../paths.ts';
 import { ConnectionClosedError, RawConnection } from '../wire.ts';
 
 /** The lines of each exchange that was recorded with a Java server. */

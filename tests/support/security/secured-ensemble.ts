@@ -1,7 +1,7 @@
 import { appendFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
-import type { Ensemble } from '../../harness/ensemble.ts';
-import type { ServerProcess } from '../../harness/server-process.ts';
+import type { Ensemble } from '../ensemble.ts';
+import type { ServerProcess } from '../server-process.ts';
 import { linesOf, type Settings } from './lone-leader.ts';
 import { TestAuthority } from './pki.ts';
 

@@ -14,8 +14,8 @@ import {
   silentLog,
   startServer,
 } from '@meerkat/server';
-import { temporaryDirectory } from '../../harness/paths.ts';
-import { until } from '../../harness/until.ts';
+import { temporaryDirectory } from '../paths.ts';
+import { until } from '../until.ts';
 import { TestAuthority, type TestCertificate } from './pki.ts';
 
 /** Lines of zoo.cfg; null removes a default line. */

@@ -6,23 +6,23 @@ import { transformSync } from 'esbuild';
 import { root } from '../../shared/set-up.mjs';
 import { manifestOf } from '../staging.mjs';
 import { writeDeclarations } from './declarations.mjs';
-import { link } from './rollup.mjs';
+import { linkCode } from './rollup.mjs';
 
-const compiled = join(root, 'packages/client/dist');
+const sources = join(root, 'packages/client/src');
 
 /** The entry points `core` and `walk` of the workspace are only for its own packages. */
 const entries = {
-  index: join(compiled, 'index.js'),
-  browser: join(compiled, 'browser.js'),
-  recipes: join(compiled, 'recipes/index.js'),
-  opentelemetry: join(compiled, 'opentelemetry.js'),
+  index: join(sources, 'index.ts'),
+  browser: join(sources, 'browser.ts'),
+  recipes: join(sources, 'recipes/index.ts'),
+  opentelemetry: join(sources, 'opentelemetry.ts'),
 };
 
 /** The modules of the shared chunks; the first match counts. Others stay in their entry point. */
 const namedChunks = {
-  errors: /\/(client|protocol)\/dist\/(.*\/)?(errors|shared-classes)\.js$/,
-  kerberos: /\/security\/dist\/sasl\//,
-  client: /\/(protocol\/dist(?!\/node)|client\/dist\/(?!node|recipes)\w+)\//,
+  errors: /\/(client|protocol)\/src\/(.*\/)?(errors|shared-classes)\.ts$/,
+  kerberos: /\/security\/src\/sasl\//,
+  client: /\/(protocol\/src(?!\/node)|client\/src\/(?!node|recipes)\w+)\//,
 };
 
 /**
@@ -36,7 +36,7 @@ const chunksForBundlers = ['errors', 'index', 'kerberos'];
  * @param {string} dist
  */
 export async function stageClient(dist) {
-  const generate = await link(entries, '.js');
+  const generate = await linkCode(entries);
   const layout = { manualChunks: chunkOf, onlyExplicitManualChunks: true };
   const scripts = await generate({ ...layout, format: 'cjs' });
   const modules = await generate({ ...layout, entryFileNames: fileOf, chunkFileNames: fileOf });

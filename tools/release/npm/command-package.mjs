@@ -7,7 +7,7 @@ import { pathToFileURL } from 'node:url';
 import { root } from '../../shared/set-up.mjs';
 import { architectures } from '../linux/targets.mjs';
 import { thirdPartyLicenses } from '../linux/third-party-licenses.mjs';
-import { copyCommand, manifestOf, movePaths, stagingFolder } from '../staging.mjs';
+import { copyCommand, manifestOf, movePaths } from '../staging.mjs';
 import { stageClient } from './client-package.mjs';
 import { writeDeclarations } from './declarations.mjs';
 import { writeTestKit } from './test-kit-package.mjs';
@@ -59,7 +59,7 @@ function entryFields() {
  * @param {string} folder
  */
 async function writeServer(folder) {
-  const index = join(root, 'packages/server/dist/published.js');
+  const index = join(root, 'packages/server/src/published.ts');
   const names = Object.keys(/** @type {object} */ (await import(pathToFileURL(index).href)));
   const lines = [
     "const server = require('../node_modules/@meerkat/server/dist/bundle/run-server.js');",
@@ -76,11 +76,7 @@ async function writeServer(folder) {
  * @param {string} dist
  */
 function writeProviderTypes(dist) {
-  const index = join(stagingFolder('npm/provider-types'), 'index');
-  for (const file of [`${index}.js`, join(dist, 'index.js')]) writeFileSync(file, '');
-  writeFileSync(
-    `${index}.d.ts`,
-    "export type { AuthClient, AuthProvider } from '@meerkat/engine';\n",
-  );
-  return writeDeclarations({ index: `${index}.js` }, dist);
+  writeFileSync(join(dist, 'index.js'), '');
+  const index = join(root, 'packages/server/src/published-types.ts');
+  return writeDeclarations({ index }, dist);
 }

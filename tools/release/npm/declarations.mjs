@@ -1,7 +1,11 @@
 import { writeFileSync } from 'node:fs';
-import { join } from 'node:path';
+import { join, relative } from 'node:path';
 import { pathToFileURL } from 'node:url';
-import { link } from './rollup.mjs';
+import { root, runTool } from '../../shared/set-up.mjs';
+import { stagingFolder } from '../staging.mjs';
+import { linkDeclarations } from './rollup.mjs';
+
+const packages = join(root, 'packages');
 
 /**
  * The references that a declaration file needs if it matches, so that it compiles with any `lib`
@@ -14,13 +18,19 @@ const references = [
 ];
 
 /**
+ * The folder with the declarations of all source files, once the compiler has emitted them.
+ * @type {string | undefined}
+ */
+let emitted;
+
+/**
  * Writes the declarations that the entry points need, with their doc comments.
- * @param {Readonly<Record<string, string>>} entries paths of compiled modules, by output name
+ * @param {Readonly<Record<string, string>>} entries paths of source files, by output name
  * @param {string} dist
  * @param {import('./rollup.mjs').Peers} [peers]
  */
 export async function writeDeclarations(entries, dist, peers) {
-  const generate = await link(entries, '.d.ts', peers);
+  const generate = await linkDeclarations(entries, declarationOf, peers);
   const chunks = await generate({
     entryFileNames: '[name].d.ts',
     chunkFileNames: 'types-[hash].d.ts',
@@ -36,9 +46,27 @@ export async function writeDeclarations(entries, dist, peers) {
 }
 
 /**
+ * Returns the path of the declarations of a source file.
+ * @param {string} source below `packages`, or a path that an emitted file imports
+ */
+function declarationOf(source) {
+  emitted ??= emitDeclarations();
+  const path = source.startsWith(emitted) ? source : join(emitted, relative(packages, source));
+  return path.replace(/\.[jt]s$/, '.d.ts');
+}
+
+function emitDeclarations() {
+  const folder = stagingFolder('npm/declarations');
+  const project = join(import.meta.dirname, 'tsconfig.declarations.json');
+  const status = runTool('tsc', ['--project', project, '--outDir', folder]);
+  if (status !== 0) throw new Error(`Cannot emit the declarations: tsc ended with ${status}`);
+  return folder;
+}
+
+/**
  * Restores the modifier `type` of exports, which the bundler drops from classes.
  * @param {string} code the declarations of an entry point
- * @param {string} entry the path of its compiled module
+ * @param {string} entry the path of its source file
  */
 async function markTypeExports(code, entry) {
   const values = /** @type {object} */ (await import(pathToFileURL(entry).href));

@@ -3,6 +3,7 @@
 import { createRequire } from 'node:module';
 import { isAbsolute, join } from 'node:path';
 import { fileURLToPath } from 'node:url';
+import { transform } from 'esbuild';
 import { installWhenNeeded, root } from '../../shared/set-up.mjs';
 
 /**
@@ -21,9 +22,6 @@ import { installWhenNeeded, root } from '../../shared/set-up.mjs';
 
 const packers = join(root, 'tools/release/downloads/packers');
 
-/** The compiler's code for `using` reads `this` at the top level; removed code leaves imports. */
-const harmlessWarnings = new Set(['THIS_IS_UNDEFINED', 'UNUSED_EXTERNAL_IMPORT']);
-
 const outputDefaults = {
   generatedCode: 'es2015',
   hoistTransitiveImports: false,
@@ -37,41 +35,68 @@ const outputDefaults = {
 /** A plugin for `import.meta.url`, which also an application's bundle in CommonJS lacks. */
 const moduleUrls = {
   name: 'module-urls',
-  /** @type {(property: string, output: { format: string }) => string | null} */
-  resolveImportMeta: (property, { format }) => {
-    if (property !== 'url') return null;
+  /** @type {(property: string, output: { format: string, moduleId: string }) => string} */
+  resolveImportMeta: (property, { format, moduleId }) => {
+    // Rollup would write `undefined`. The server finds its threads with `import.meta.resolve`.
+    if (property !== 'url') {
+      throw new Error(
+        `Cannot bundle: ${moduleId} uses import.meta.${property}, which CommonJS lacks`,
+      );
+    }
     return format === 'cjs'
       ? "require('node:url').pathToFileURL(__filename).href"
       : '(import.meta.url ?? __filename)';
   },
 };
 
+/** A plugin that removes the types, and rewrites syntax that a user's tools may not know yet. */
+const typeScript = {
+  name: 'typescript',
+  /** @type {(source: string, sourcefile: string) => Promise<string>} */
+  transform: async (source, sourcefile) =>
+    (await transform(source, { sourcefile, loader: 'ts', target: 'es2025' })).code,
+};
+
 /**
- * Links compiled modules or their declarations, including those of other workspaces.
- * @param {Readonly<Record<string, string>>} entries paths of compiled modules, by output name
- * @param {'.js' | '.d.ts'} extension selects code or declarations
+ * Links the code of source files, including the code of other workspaces.
+ * @param {Readonly<Record<string, string>>} entries paths of source files, by output name
  * @param {Peers} [peers]
+ */
+export function linkCode(entries, peers = {}) {
+  return link(entries, peers, [workspaces(peers), typeScript, moduleUrls]);
+}
+
+/**
+ * Links the declarations of source files, including those of other workspaces.
+ * @param {Readonly<Record<string, string>>} entries paths of source files, by output name
+ * @param {(source: string) => string} declarationOf returns the path of the emitted declarations
+ * @param {Peers} [peers]
+ */
+export function linkDeclarations(entries, declarationOf, peers = {}) {
+  const { dts } = /** @type {{ dts: () => object }} */ (loadPacker('rollup-plugin-dts'));
+  const input = Object.fromEntries(
+    Object.entries(entries).map(([name, source]) => [name, declarationOf(source)]),
+  );
+  return link(input, peers, [workspaces(peers, declarationOf), dts()]);
+}
+
+/**
+ * @param {Readonly<Record<string, string>>} input
+ * @param {Peers} peers
+ * @param {readonly object[]} plugins
  * @returns {Promise<(options: object) => Promise<Chunk[]>>} takes the output options of Rollup
  */
-export async function link(entries, extension, peers = {}) {
-  installWhenNeeded(packers);
-  const require = createRequire(join(packers, 'package.json'));
+async function link(input, peers, plugins) {
   const { rollup } = /** @type {{ rollup: (options: object) => Promise<Bundle> }} */ (
-    require('rollup')
+    loadPacker('rollup')
   );
-  const { dts } = /** @type {{ dts: () => object }} */ (require('rollup-plugin-dts'));
   const bundle = await rollup({
-    input: Object.fromEntries(
-      Object.entries(entries).map(([name, path]) => [name, path.replace(/\.js$/, extension)]),
-    ),
-    plugins: [
-      workspaces(extension, Object.keys(peers)),
-      moduleUrls,
-      extension === '.d.ts' && dts(),
-    ],
+    input,
+    plugins,
     treeshake: { moduleSideEffects: false },
     onwarn: (/** @type {{ code: string, message: string }} */ { code, message }) => {
-      if (!harmlessWarnings.has(code)) throw new Error(`Cannot bundle: ${message}`);
+      // Removed code leaves its imports.
+      if (code !== 'UNUSED_EXTERNAL_IMPORT') throw new Error(`Cannot bundle: ${message}`);
     },
   });
   return async (options) =>
@@ -79,20 +104,29 @@ export async function link(entries, extension, peers = {}) {
 }
 
 /**
- * A plugin that finds the files of workspaces, and leaves all other packages as imports.
- * @param {string} extension
- * @param {readonly string[]} peers
+ * @param {string} name
+ * @returns {unknown}
  */
-function workspaces(extension, peers) {
+function loadPacker(name) {
+  installWhenNeeded(packers);
+  return createRequire(join(packers, 'package.json'))(name);
+}
+
+/**
+ * A plugin that finds the files of workspaces, and leaves all other packages as imports.
+ * @param {Peers} peers
+ * @param {(source: string) => string} [fileOf] returns the file that stands for a source file
+ */
+function workspaces(peers, fileOf = (source) => source) {
   return {
     name: 'workspaces',
     /** @type {(id: string, importer: string) => string | false} */
     resolveId: (id, importer) => {
       if (isAbsolute(id)) return id;
-      if (id.startsWith('.')) return join(importer, '..', id.replace(/\.[jt]s$/, extension));
-      const isPeer = peers.some((peer) => `${id}/`.startsWith(`${peer}/`));
+      if (id.startsWith('.')) return fileOf(join(importer, '..', id));
+      const isPeer = Object.keys(peers).some((peer) => `${id}/`.startsWith(`${peer}/`));
       if (isPeer || !id.startsWith('@meerkat/')) return false;
-      return fileURLToPath(import.meta.resolve(id)).replace(/\.js$/, extension);
+      return fileOf(fileURLToPath(import.meta.resolve(id)));
     },
   };
 }

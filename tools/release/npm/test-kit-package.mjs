@@ -4,9 +4,9 @@ import { join } from 'node:path';
 import { root } from '../../shared/set-up.mjs';
 import { manifestOf } from '../staging.mjs';
 import { writeDeclarations } from './declarations.mjs';
-import { link } from './rollup.mjs';
+import { linkCode } from './rollup.mjs';
 
-const entries = { index: join(root, 'packages/testing/dist/index.js') };
+const entries = { index: join(root, 'packages/testing/src/index.ts') };
 
 const client = '@meerkat/client';
 
@@ -34,7 +34,7 @@ export async function stageTestKit(dist) {
  */
 export async function writeTestKit(folder, clientPath) {
   const peers = { [client]: clientPath };
-  const generate = await link(entries, '.js', peers);
+  const generate = await linkCode(entries, peers);
   for (const { fileName, code } of await generate({ format: 'cjs', inlineDynamicImports: true })) {
     writeFileSync(join(folder, fileName), code);
   }

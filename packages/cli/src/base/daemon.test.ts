@@ -7,7 +7,7 @@ import { endsWithParent } from './daemon.ts';
 
 /** Ends by itself when it no longer watches its parent, and prints whether it was stopped. */
 const program = `
-  import { followParent, ignoreSignals } from '${new URL('./daemon.js', import.meta.url).href}';
+  import { followParent, ignoreSignals } from '${new URL('./daemon.ts', import.meta.url).href}';
   const start = setInterval;
   globalThis.setInterval = (...all) => Object.assign(start(...all), { unref() {} });
   process.kill = (pid, signal) => console.log(signal);

@@ -44,7 +44,7 @@ test('errorOf() keeps an unknown error code', () => {
 });
 
 test('instanceof accepts the errors of another copy of the library, and no others', async () => {
-  const copy = (await import(import.meta.resolve('./errors.js?copy'))) as typeof errors;
+  const copy = (await import(import.meta.resolve('./errors.ts?copy'))) as typeof errors;
   assert.notEqual(copy.NoNodeError, errors.NoNodeError);
   const types = [...errors.errorClasses.values(), errors.ProtocolError];
   const copies = [...copy.errorClasses.values(), copy.ProtocolError];

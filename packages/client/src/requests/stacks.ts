@@ -7,7 +7,7 @@ const ownFramesMax = 12;
  * arrive.
  */
 export function captureStack(): Error {
-  const limit = Error.stackTraceLimit;
+  const limit = Number(Reflect.get(Error, 'stackTraceLimit'));
   // An assignment would throw if the built-in objects are frozen.
   Reflect.set(Error, 'stackTraceLimit', limit + ownFramesMax);
   const captured = new Error();

@@ -11,13 +11,13 @@ export async function loadSecondCopy(): Promise<typeof client & typeof recipes> 
   const pathOf = (relative: string): string => fileURLToPath(new URL(relative, import.meta.url));
   const load = <T>(file: string) => import(pathToFileURL(join(folder, file)).href) as Promise<T>;
   try {
-    const filter = (path: string): boolean => !/\.(map|ts|test\.js)$/.test(path);
+    const filter = (path: string): boolean => !path.endsWith('.test.ts');
     cpSync(pathOf('..'), folder, { recursive: true, filter });
     writeFileSync(join(folder, 'package.json'), '{ "type": "module" }');
     symlinkSync(pathOf('../../../../node_modules'), join(folder, 'node_modules'), 'junction');
     return {
-      ...(await load<typeof client>('browser.js')),
-      ...(await load<typeof recipes>('recipes/index.js')),
+      ...(await load<typeof client>('browser.ts')),
+      ...(await load<typeof recipes>('recipes/index.ts')),
     };
   } finally {
     rmSync(folder, { recursive: true });

@@ -63,7 +63,7 @@ test('WebAssembly continues a CRC-32 like zlib, at every length around its block
 
 test('checksums are right in a process without WebAssembly', () => {
   const program = `delete globalThis.WebAssembly;
-    const { adler32, crc32 } = await import('${import.meta.resolve('./checksums.js')}');
+    const { adler32, crc32 } = await import('${import.meta.resolve('./checksums.ts')}');
     const bytes = new Uint8Array(2e6).fill(9);
     console.log([adler32(bytes), crc32(bytes)].join());`;
   const output = execFileSync(process.execPath, ['--input-type=module', '-e', program]);

@@ -1,4 +1,4 @@
-import type { ZooKeeper } from '@meerkat/client';
+import type { ZooKeeper } from '@meerkat/client/browser';
 import type { OutputLine, Report } from '../recording/states.ts';
 
 /**

@@ -61,8 +61,7 @@ export class AuditThread implements RecordOutput {
   async open(): Promise<void> {
     const { path, format, serverUser, place } = this.#options;
     const threads = await import('node:worker_threads');
-    // The path is also right in the bundle, whose folder is beside this one.
-    const program = new URL('../audit/audit-worker.js', import.meta.url);
+    const program = new URL(import.meta.resolve('#audit-worker'));
     const workerData: WorkerData = { ...this.#options, closing: this.#closing };
     const worker = new threads.Worker(program, { workerData, execArgv: [] });
     try {

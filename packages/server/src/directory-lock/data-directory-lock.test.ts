@@ -8,7 +8,7 @@ import { temporaryDirectory } from '../testing/temporary-directory.ts';
 import { DataDirectoryLock } from './data-directory-lock.ts';
 import { type LockEnvironment, lockEnvironmentOf } from './lock-environment.ts';
 
-const lockModule = new URL('./data-directory-lock.js', import.meta.url).href;
+const lockModule = new URL('./data-directory-lock.ts', import.meta.url).href;
 const isLinux = process.platform === 'linux';
 const hasFlock = isLinux && spawnSync('flock', ['--version']).status === 0;
 

@@ -283,7 +283,8 @@ test('mntr has the metrics of Java in lines of name, tab and value', () => {
     );
   const mine = read(setUp({}).ask('mntr') ?? '');
   const java = read(javaAnswer('mntr'));
-  for (const name of mine.keys()) assert.ok(java.has(name), `Java has no metric ${name}`);
+  const advice = 'For one of Meerkat, see "Add a metric" in CONTRIBUTING.md';
+  for (const name of mine.keys()) assert.ok(java.has(name), `Java has no ${name}. ${advice}`);
   for (const [name, value] of [
     ['zk_server_state', 'standalone'],
     ['zk_avg_latency', '4.25'],

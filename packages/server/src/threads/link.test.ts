@@ -10,7 +10,7 @@ const total = Number(process.env.RING_RECORDS ?? 20_000);
 
 test('records and long messages return from another thread in order, through full rings', async (t) => {
   const [outgoing, incoming] = [Ring.allocate(16_384), Ring.allocate(16_384)];
-  const worker = new Worker(new URL('./testing/echo-worker.js', import.meta.url), {
+  const worker = new Worker(new URL('./testing/echo-worker.ts', import.meta.url), {
     workerData: [outgoing, incoming],
   });
   t.after(() => worker.terminate());

@@ -1,6 +1,4 @@
-import { readFileSync } from 'node:fs';
 import { Session } from 'node:inspector/promises';
-import { SourceMap, type SourceMapPayload } from 'node:module';
 import { type Place, unexecutedPlaces } from './unexecuted-places.ts';
 
 /**
@@ -14,16 +12,16 @@ export async function findUnexecuted(run: () => Promise<void>): Promise<Map<stri
   await session.post('Profiler.startPreciseCoverage', { callCount: true, detailed: true });
   await run();
   const { result } = await session.post('Profiler.takePreciseCoverage');
-  session.disconnect();
+  // The debugger has the text that V8 has counted in: the source with spaces for its types.
+  await session.post('Debugger.enable');
   const files = new Map<string, Place[]>();
-  for (const { url, functions } of result.sort((a, b) => (a.url < b.url ? -1 : 1))) {
+  for (const { url, scriptId, functions } of result.sort((a, b) => (a.url < b.url ? -1 : 1))) {
     if (!url.startsWith(engineUrl)) continue;
-    const payload = JSON.parse(readFileSync(new URL(`${url}.map`), 'utf8')) as SourceMapPayload;
-    const compiled = readFileSync(new URL(url), 'utf8');
-    const file = url.slice(engineUrl.length).replace(/\.js$/, '.ts');
-    files.set(file, unexecutedPlaces(functions, compiled, new SourceMap(payload)));
+    const { scriptSource } = await session.post('Debugger.getScriptSource', { scriptId });
+    files.set(url.slice(engineUrl.length), unexecutedPlaces(functions, scriptSource));
   }
+  session.disconnect();
   return files;
 }
 
-const engineUrl = new URL('../../../engine/dist/', import.meta.url).href;
+const engineUrl = new URL('../../../engine/src/', import.meta.url).href;

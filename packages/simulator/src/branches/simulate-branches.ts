@@ -15,7 +15,7 @@ const series: readonly [string, number, SimulationOptions][] = [
   ['--crowd', 0.5, { kind: 'crowd' }],
   ['--handshakes', 0.2, { kind: 'handshakes' }],
 ];
-const recordUrl = new URL('../../src/branches/unexecuted.json', import.meta.url);
+const recordUrl = new URL('./unexecuted.json', import.meta.url);
 const usage = `npm run simulate:branches [part of a path ...]  lists the engine's code that no seed executes
   --seeds N   seeds 1 to N; with the default of ${recordedSeeds}, fails if a folder has more than its record
   --record    writes the numbers to packages/simulator/src/branches/unexecuted.json`;

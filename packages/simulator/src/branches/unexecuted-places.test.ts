@@ -4,9 +4,10 @@ import { readFileSync } from 'node:fs';
 import { test } from 'node:test';
 import { fileURLToPath } from 'node:url';
 import { linesMaxOf, sumByFolder } from './branch-record.ts';
+import { unexecutedPlaces } from './unexecuted-places.ts';
 
 test('the report names the source lines of code that a seed does not execute, and no others', () => {
-  const command = fileURLToPath(new URL('./simulate-branches.js', import.meta.url));
+  const command = fileURLToPath(new URL('./simulate-branches.ts', import.meta.url));
   const args = [command, '--seeds', '1', 'tree/tree.ts', 'rules/confinement.ts'];
   const { status, stdout, stderr } = spawnSync(process.execPath, args, { encoding: 'utf8' });
   assert.equal(status, 0, stderr);
@@ -22,6 +23,13 @@ test('the report names the source lines of code that a seed does not execute, an
   // A class without instances is listed by its members, on every version of Node.js.
   assert.match(stdout, /confinement\.ts:[\d-]+ {2}mayRead\(/);
   assert.match(stdout, /^tree: \d+ places in \d+ lines/m);
+});
+
+test('a place has neither the comment before its code nor the lines that only close it', () => {
+  const script = ['if (rare) {', '  // Why.', '  fail(', "    'reason',", '  );', '}'].join('\n');
+  const ranges = [{ startOffset: script.indexOf('{'), endOffset: script.length, count: 0 }];
+  const places = unexecutedPlaces([{ functionName: '', isBlockCoverage: true, ranges }], script);
+  assert.deepEqual(places, [{ firstLine: 3, lastLine: 4, code: "fail( 'reason', ); }" }]);
 });
 
 test('a folder counts each line once, and may exceed its record only by the margin', () => {

@@ -1,29 +1,26 @@
 import type { Profiler } from 'node:inspector';
-import type { SourceMap } from 'node:module';
 
 /** A branch, a function or the rest of a block that has never run. */
 export interface Place {
   /** Lines of the source file, from 1. */
   readonly firstLine: number;
   readonly lastLine: number;
-  /** The start of its compiled code. */
+  /** The start of its code, without types. */
   readonly code: string;
 }
 
 /**
- * Returns the places of a compiled file that V8's block coverage has counted no execution for, in
+ * Returns the places of a file that V8's block coverage has counted no execution for, in
  * order. V8 has no count for an `else` that is not written.
+ *
+ * @param script the file as V8 has run it. Node.js replaces types by spaces, so its lines are those
+ * of the source
  */
 export function unexecutedPlaces(
   functions: readonly Profiler.FunctionCoverage[],
-  compiled: string,
-  sourceMap: Pick<SourceMap, 'findEntry'>,
+  script: string,
 ): Place[] {
-  const lineAt = (offset: number): number => {
-    const lines = compiled.slice(0, offset).split('\n');
-    const entry = sourceMap.findEntry(lines.length - 1, lines.at(-1)?.length ?? 0);
-    return 'originalLine' in entry ? entry.originalLine + 1 : 0;
-  };
+  const lineAt = (offset: number): number => script.slice(0, offset).split('\n').length;
   const ranges = functions.flatMap((each) => each.ranges).filter((range) => range.count === 0);
   ranges.sort((a, b) => a.startOffset - b.startOffset || b.endOffset - a.endOffset);
   const places: Place[] = [];
@@ -31,13 +28,13 @@ export function unexecutedPlaces(
   for (const { startOffset, endOffset } of ranges) {
     if (endOffset <= reportedTo) continue;
     reportedTo = endOffset;
-    const code = compiled.slice(startOffset, endOffset).replace(noCodeAtStart, '');
+    const code = script.slice(startOffset, endOffset).replace(noCodeAtStart, '');
     // The end of a block whose last statement has always left it.
     if (code === '') continue;
     const start = endOffset - code.length;
     places.push({
       firstLine: lineAt(start),
-      lastLine: lineAt(start + code.replace(/[\s};]+$/, '').length - 1),
+      lastLine: lineAt(start + code.replace(noCodeAtEnd, '').length - 1),
       code: code.replaceAll(/\s+/g, ' ').slice(0, codeCharactersMax),
     });
   }
@@ -54,4 +51,6 @@ export function countLines(places: readonly Place[]): number {
 }
 
 const noCodeAtStart = /^(?:[\s{};]|\/\/.*)+/;
+/** Includes a `)` or `]` that the formatter has put on a line of its own. */
+const noCodeAtEnd = /(?:[\s};]|(?<=\s)[)\]])+$/;
 const codeCharactersMax = 70;

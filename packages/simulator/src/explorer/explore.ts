@@ -1,7 +1,5 @@
-import { readFileSync } from 'node:fs';
-import { registerHooks } from 'node:module';
 import { parseArgs } from 'node:util';
-import { compiledPathOf, mutate } from '../mutants/mutation.ts';
+import { plantFault } from '../mutants/mutation.ts';
 import { missingRules } from './missing-rules.ts';
 import { gatePlans, soakPlans } from './plans.ts';
 
@@ -24,20 +22,14 @@ const { values, positionals } = parseArgs({
 
 const rule = missingRules.find(({ name }) => name === values.without);
 if (rule !== undefined) {
-  registerHooks({
-    load(url, context, nextLoad) {
-      const loaded = nextLoad(url, context);
-      if (!url.endsWith(`/${compiledPathOf(rule)}`)) return loaded;
-      return { ...loaded, source: mutate(readFileSync(new URL(url), 'utf8'), rule) };
-    },
-  });
+  plantFault(rule);
 } else if (values.without !== undefined) {
   const names = missingRules.map(({ name }) => name).join(', ');
   throw new Error(
     `Cannot take out a rule: --without is ${values.without}, expected one of ${names}`,
   );
 }
-// The engine has to be loaded after the hooks.
+// The engine has to be loaded after the fault is planted.
 const { explore, replay } = await import('./reports.ts');
 
 if (values.replay !== undefined) {

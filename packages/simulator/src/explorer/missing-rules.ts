@@ -8,9 +8,9 @@ export interface MissingRule extends Mutation {
   readonly finding: string;
 }
 
-const standings = 'engine/replication/trust/standings.js';
-const claims = 'engine/replication/trust/claims.js';
-const heardVoters = 'engine/replication/trust/heard-voters.js';
+const standings = 'engine/replication/trust/standings.ts';
+const claims = 'engine/replication/trust/claims.ts';
+const heardVoters = 'engine/replication/trust/heard-voters.ts';
 const lostWrite = 'an acknowledged write is lost';
 
 export const missingRules: readonly MissingRule[] = [
@@ -62,7 +62,7 @@ export const missingRules: readonly MissingRule[] = [
   {
     name: 'forks-are-not-foreign',
     fault: 'members of different forks elect each other',
-    file: 'engine/replication/trust/lineage.js',
+    file: 'engine/replication/trust/lineage.ts',
     find: 'return other.marks.some(',
     replace: 'return [].some(',
     plan: '3; steps alone-write; disks 1; depth 3',

@@ -3,8 +3,8 @@ import type { Mutant } from './mutant.ts';
 const choices = { 'early-commits': true, voters: '3' };
 /** Plain seeds are short, and have fewer other faults that end the rare state. */
 const plain = { ...choices, plain: true };
-const offers = 'engine/replication/leader/early-commits.js';
-const broadcast = 'engine/replication/leader/leader-broadcast.js';
+const offers = 'engine/replication/leader/early-commits.ts';
+const broadcast = 'engine/replication/leader/leader-broadcast.ts';
 
 /** Faults of early commits, in the order of the rules in `early-commits.ts`. */
 export const earlyCommitMutants: readonly Mutant[] = [
@@ -30,7 +30,7 @@ export const earlyCommitMutants: readonly Mutant[] = [
     name: 'early-commit-before-fsync',
     fault: 'a follower commits an offer that is not durable in its own log',
     detectedBy: { violation: 'an early commit is durable here' },
-    file: 'engine/replication/learner/learner-broadcast.js',
+    file: 'engine/replication/learner/learner-broadcast.ts',
     find: ' && zxid < this.#ackFrom',
     replace: '',
     choices,
@@ -49,8 +49,8 @@ export const earlyCommitMutants: readonly Mutant[] = [
     fault: 'an offer counts a voter before the leader has stored that it has joined',
     detectedBy: { violation: 'an offer counts only stored voters' },
     file: broadcast,
-    find: 'offerCommits() {\n        if (!this.#mayCommit)',
-    replace: 'offerCommits() {\n        if (this.#hasResigned)',
+    find: 'offerCommits(): void {\n    if (!this.#mayCommit)',
+    replace: 'offerCommits(): void {\n    if (this.#hasResigned)',
     choices,
   },
   {
@@ -94,8 +94,8 @@ export const earlyCommitMutants: readonly Mutant[] = [
     fault: 'a leader that hands over lets a follower cut what it has committed early',
     detectedBy: { violation: 'after the cut' },
     file: broadcast,
-    find: 'if (isAhead())\n            return false;',
-    replace: 'if (isAhead() && isActive)\n            return false;',
+    find: 'if (isAhead()) return false;',
+    replace: 'if (isAhead() && isActive) return false;',
     choices: plain,
   },
   {
@@ -111,7 +111,7 @@ export const earlyCommitMutants: readonly Mutant[] = [
     name: 'failed-leader-forgets-offers',
     fault: 'a failed leader votes for a candidate that lacks what a follower has committed early',
     detectedBy: { violation: 'committed transactions are durable on a quorum' },
-    file: 'engine/replication/liveness/backoff.js',
+    file: 'engine/replication/liveness/backoff.ts',
     find: 'Math.max(zxid, offeredZxid)',
     replace: 'zxid',
     choices: plain,

@@ -2,19 +2,16 @@ import assert from 'node:assert/strict';
 import { readFileSync } from 'node:fs';
 import test from 'node:test';
 import { mutants } from './mutants.ts';
-import { compiledPathOf } from './mutation.ts';
+import { sourceUrlOf } from './mutation.ts';
 
 test('there are enough deliberate faults, and their names are unique', () => {
   assert.equal(new Set(mutants.map(({ name }) => name)).size, mutants.length);
   assert.ok(mutants.length >= 25);
 });
 
-test('every deliberate fault applies to the compiled packages', () => {
+test('every deliberate fault applies to its source file', () => {
   for (const mutant of mutants) {
-    const source = readFileSync(
-      new URL(`../../../${compiledPathOf(mutant)}`, import.meta.url),
-      'utf8',
-    );
+    const source = readFileSync(sourceUrlOf(mutant), 'utf8');
     assert.equal(source.split(mutant.find).length - 1, 1, mutant.name);
   }
 });

@@ -2,7 +2,7 @@ import { mkdirSync, readFileSync, writeFileSync } from 'node:fs';
 import { availableParallelism } from 'node:os';
 import { type SeedRange, seedsOf } from '../series/seed-series.ts';
 import type { Mutant } from './mutant.ts';
-import { type MutantOutcome, MutationRun } from './mutation-run.ts';
+import { type MutantOutcome, runMutant } from './mutation-run.ts';
 
 /** Options of a series of deliberate faults. */
 export interface MutantSeries {
@@ -10,7 +10,7 @@ export interface MutantSeries {
    * The seeds to search for each fault. Default: the one that has caught it last, then 1 to 300.
    */
   readonly seeds?: SeedRange | undefined;
-  /** Number of threads, each with its own copy of the packages; default: one per core. */
+  /** Number of faults that run at the same time; default: one per core. */
   readonly jobs?: number;
   /** Called with each outcome, in order of completion. */
   readonly onOutcome?: (mutant: Mutant, outcome: MutantOutcome) => void;
@@ -29,18 +29,13 @@ export async function runMutants(
   const missed: string[] = [];
   const waiting = mutants.values();
   const work = async (): Promise<void> => {
-    const run = new MutationRun();
-    try {
-      for (const mutant of waiting) {
-        const range = seeds ?? searchedSeeds;
-        const first = seeds?.from ?? readCache()[mutant.name] ?? range.from;
-        const outcome = await run.run(mutant, new Set([first, ...seedsOf(range)]));
-        if (!outcome.isCaught) missed.push(`${mutant.name}: ${outcome.finding}`);
-        if (outcome.seed !== undefined) writeCache({ ...readCache(), [mutant.name]: outcome.seed });
-        onOutcome?.(mutant, outcome);
-      }
-    } finally {
-      run.close();
+    for (const mutant of waiting) {
+      const range = seeds ?? searchedSeeds;
+      const first = seeds?.from ?? readCache()[mutant.name] ?? range.from;
+      const outcome = await runMutant(mutant, new Set([first, ...seedsOf(range)]));
+      if (!outcome.isCaught) missed.push(`${mutant.name}: ${outcome.finding}`);
+      if (outcome.seed !== undefined) writeCache({ ...readCache(), [mutant.name]: outcome.seed });
+      onOutcome?.(mutant, outcome);
     }
   };
   await Promise.all(Array.from({ length: Math.min(jobs, mutants.length) }, work));

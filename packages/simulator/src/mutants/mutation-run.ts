@@ -1,20 +1,10 @@
+/** Runs the simulator or a test with a deliberate fault, in a process or thread of its own. */
 import { spawn, spawnSync } from 'node:child_process';
-import {
-  cpSync,
-  existsSync,
-  mkdirSync,
-  mkdtempSync,
-  readFileSync,
-  rmSync,
-  symlinkSync,
-  writeFileSync,
-} from 'node:fs';
-import { tmpdir } from 'node:os';
-import { dirname, join, normalize } from 'node:path';
+import { existsSync } from 'node:fs';
 import { fileURLToPath } from 'node:url';
 import { SeedThread } from '../series/seed-thread.ts';
 import { type Mutant, type Script, simulationOf } from './mutant.ts';
-import { compiledPathOf, mutate } from './mutation.ts';
+import { faultySourceOf, type Mutation } from './mutation.ts';
 
 /** The outcome of a mutant. */
 export interface MutantOutcome {
@@ -32,157 +22,106 @@ export interface MutantOutcome {
 const languageError =
   /\b(Type|Reference|Range|Syntax)Error\b|Cannot ((read|set) properties|destructure)|is not (a function|a constructor|defined|iterable)/;
 
-/**
- * A temporary copy of the compiled packages, to which deliberate faults are applied. The originals
- * are never changed.
- */
-export class MutationRun {
-  readonly #folder: string;
-
-  /** Runs `npm run simulate` with a mutant and prints its output. Returns the exit code. */
-  static simulate(mutant: Mutant, args: readonly string[]): number {
-    const run = new MutationRun();
-    try {
-      const path = run.#pathOf(mutant);
-      writeFileSync(path, mutate(readFileSync(path, 'utf8'), mutant));
-      return spawnSync(process.execPath, [run.#main, ...args], { stdio: 'inherit' }).status ?? 1;
-    } finally {
-      run.close();
-    }
-  }
-
-  constructor() {
-    const packages = fileURLToPath(new URL('../../../', import.meta.url));
-    this.#folder = mkdtempSync(join(tmpdir(), 'meerkat-mutants-'));
-    for (const name of [
-      'protocol',
-      'engine',
-      'world',
-      'client',
-      'subtree',
-      'archive',
-      'simulator',
-    ]) {
-      const target = this.#packageFolder(name);
-      mkdirSync(target, { recursive: true });
-      cpSync(join(packages, name, 'package.json'), join(target, 'package.json'));
-      const dist = join(packages, name, 'dist');
-      cpSync(dist, join(target, 'dist'), { recursive: true, filter: isNeeded });
-    }
-    // The libraries that the archive, the subtrees and the world import.
-    for (const name of ['diff', '@noble', '@meerkat/api']) {
-      const library = join('node_modules', name);
-      symlinkSync(join(packages, '..', library), join(this.#folder, library), 'junction');
-    }
-    // The scripts replay recordings of real clients.
-    const captures = 'protocol/src/testdata';
-    cpSync(join(packages, captures), this.#packageFolder(captures), { recursive: true });
-  }
-
-  /**
-   * Runs the script of a mutant, or these seeds until one fails with its violation.
-   *
-   * @throws Error when the text to replace does not occur exactly once
-   */
-  async run(mutant: Mutant, seeds: Iterable<number>): Promise<MutantOutcome> {
-    const { detectedBy } = mutant;
-    const path = this.#pathOf(mutant);
-    const source = readFileSync(path, 'utf8');
-    writeFileSync(path, mutate(source, mutant));
-    try {
-      if ('script' in detectedBy) return await this.#runScript(detectedBy);
-      return await this.#search(mutant, detectedBy.violation, seeds);
-    } finally {
-      writeFileSync(path, source);
-    }
-  }
-
-  /** Removes the copy. */
-  close(): void {
-    rmSync(this.#folder, { recursive: true, force: true });
-  }
-
-  async #search(
-    mutant: Mutant,
-    violation: string,
-    seeds: Iterable<number>,
-  ): Promise<MutantOutcome> {
-    const thread = new SeedThread(this.#packageFolder('simulator/dist/series/seed-worker.js'));
-    const others: string[] = [];
-    try {
-      for (const seed of seeds) {
-        const { failure } = await thread.run({ options: simulationOf(mutant), seed });
-        if (failure === undefined) continue;
-        const finding = `${failure.name}: ${failure.message}`;
-        if (finding.includes(violation) && !languageError.test(finding)) {
-          return { isCaught: true, seed, finding };
-        }
-        others.push(`seed ${seed}: ${finding}`);
-      }
-    } finally {
-      await thread.close();
-    }
-    const finding = [`no seed violates "${violation}"`, ...others.slice(0, 3)].join('; ');
-    return { isCaught: false, finding };
-  }
-
-  async #runScript({ script, test }: Script): Promise<MutantOutcome> {
-    const paths = scriptFolders
-      .map((folder) => join(this.#packageFolder(folder), script.replace(/ts$/, 'js')))
-      .filter(existsSync);
-    const pattern = `--test-name-pattern=^${RegExp.escape(test)}`;
-    let finding = `no test "${test}" of ${script} has run`;
-    for (const path of paths) {
-      const tap = await runNode(['--test-reporter=tap', pattern, path]);
-      if (/^# pass [1-9]/m.test(tap)) finding = `"${test}" passes`;
-      for (const [report, name = ''] of tap.matchAll(/^not ok \d+ - (.*)\n(?: .*\n)*/gm)) {
-        const error = languageError.exec(report)?.[0];
-        if (error === undefined) return { isCaught: true, finding: name };
-        finding = `"${name}" fails with ${error}`;
-      }
-    }
-    return { isCaught: false, finding };
-  }
-
-  get #main(): string {
-    return join(this.#packageFolder('simulator'), 'dist/simulate.js');
-  }
-
-  #pathOf(mutant: Mutant): string {
-    return this.#packageFolder(compiledPathOf(mutant));
-  }
-
-  #packageFolder(name: string): string {
-    return join(this.#folder, 'node_modules', '@meerkat', name);
-  }
-}
-
-/** The folders of the scripts. */
+/** The folders of the scripts, below `packages`. */
 const scriptFolders: readonly string[] = [
-  'simulator/dist/regressions',
-  'simulator/dist/cluster',
-  'simulator/dist/requests',
-  'simulator/dist/rules',
-  'simulator/dist/storage',
-  'simulator/dist/subtree',
-  'engine/dist/election',
-  'engine/dist/replication/trust',
+  'simulator/src/regressions',
+  'simulator/src/cluster',
+  'simulator/src/requests',
+  'simulator/src/rules',
+  'simulator/src/storage',
+  'simulator/src/subtree',
+  'engine/src/election',
+  'engine/src/replication/trust',
 ];
 
 /**
- * Whether a file is needed to run the compiled packages. Types, maps and tests other than scripts
- * are not.
+ * The environment of a run. Each fault loads the engine anew, and without a compile cache Node.js
+ * would strip the types of all its files each time.
  */
-function isNeeded(path: string): boolean {
-  if (/\.(map|d\.ts|tsbuildinfo)$/.test(path)) return false;
-  const isScript = scriptFolders.some((folder) => dirname(path).endsWith(normalize(folder)));
-  return isScript || !path.endsWith('.test.js');
+const env: NodeJS.ProcessEnv = {
+  NODE_COMPILE_CACHE: pathOf('../.build/compile-cache'),
+  ...process.env,
+};
+// Set in a test run, where the tests of another process would report to ours.
+delete env.NODE_TEST_CONTEXT;
+
+/**
+ * Runs `npm run simulate` with a fault and prints its output. Returns the exit code.
+ *
+ * @throws Error when the text to replace does not occur exactly once
+ */
+export function simulateWithFault(mutation: Mutation, args: readonly string[]): number {
+  const command = [preloadOptionOf(mutation), pathOf('simulator/src/simulate.ts'), ...args];
+  return spawnSync(process.execPath, command, { env, stdio: 'inherit' }).status ?? 1;
+}
+
+/**
+ * Runs the script of a mutant, or these seeds until one fails with its violation.
+ *
+ * @throws Error when the text to replace does not occur exactly once
+ */
+export function runMutant(mutant: Mutant, seeds: Iterable<number>): Promise<MutantOutcome> {
+  const { detectedBy } = mutant;
+  if ('script' in detectedBy) return runScript(mutant, detectedBy);
+  return searchSeeds(mutant, detectedBy.violation, seeds);
+}
+
+async function searchSeeds(
+  mutant: Mutant,
+  violation: string,
+  seeds: Iterable<number>,
+): Promise<MutantOutcome> {
+  const thread = new SeedThread({ execArgv: [preloadOptionOf(mutant)], env });
+  const others: string[] = [];
+  try {
+    for (const seed of seeds) {
+      const { failure } = await thread.run({ options: simulationOf(mutant), seed });
+      if (failure === undefined) continue;
+      const finding = `${failure.name}: ${failure.message}`;
+      if (finding.includes(violation) && !languageError.test(finding)) {
+        return { isCaught: true, seed, finding };
+      }
+      others.push(`seed ${seed}: ${finding}`);
+    }
+  } finally {
+    await thread.close();
+  }
+  const finding = [`no seed violates "${violation}"`, ...others.slice(0, 3)].join('; ');
+  return { isCaught: false, finding };
+}
+
+async function runScript(mutation: Mutation, { script, test }: Script): Promise<MutantOutcome> {
+  const preload = preloadOptionOf(mutation);
+  const paths = scriptFolders.map((folder) => pathOf(`${folder}/${script}`)).filter(existsSync);
+  const pattern = `--test-name-pattern=^${RegExp.escape(test)}`;
+  let finding = `no test "${test}" of ${script} has run`;
+  for (const path of paths) {
+    const tap = await runNode([preload, '--test-reporter=tap', pattern, path]);
+    if (/^# pass [1-9]/m.test(tap)) finding = `"${test}" passes`;
+    for (const [report, name = ''] of tap.matchAll(/^not ok \d+ - (.*)\n(?: .*\n)*/gm)) {
+      const error = languageError.exec(report)?.[0];
+      if (error === undefined) return { isCaught: true, finding: name };
+      finding = `"${name}" fails with ${error}`;
+    }
+  }
+  return { isCaught: false, finding };
+}
+
+/** Returns the option of Node.js that plants a fault in a process or thread, and in its threads. */
+function preloadOptionOf(mutation: Mutation): string {
+  // Throws here if the fault does not apply. In the run, that error could pass for a catch.
+  faultySourceOf(mutation);
+  const query = encodeURIComponent(JSON.stringify(mutation));
+  return `--import=${import.meta.resolve('./preload-fault.ts')}?${query}`;
+}
+
+/** Resolves a path that is relative to the folder `packages`. */
+function pathOf(relative: string): string {
+  return fileURLToPath(new URL(`../../../${relative}`, import.meta.url));
 }
 
 /** Runs Node to its end, and returns its output. */
 function runNode(args: readonly string[]): Promise<string> {
-  // Set in a test run, where the tests of another process would report to ours.
-  const { NODE_TEST_CONTEXT: _, ...env } = process.env;
   const child = spawn(process.execPath, args, { env, stdio: ['ignore', 'pipe', 'ignore'] });
   let stdout = '';
   child.stdout.setEncoding('utf8').on('data', (text: string) => (stdout += text));

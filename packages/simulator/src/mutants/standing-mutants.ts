@@ -85,8 +85,8 @@ const rows: readonly Row[] = [
     'silent-voter-lost',
     'row 1.9:',
     'a voter without a claim does not count',
-    "if (claim === null)\n        return 'kept';",
-    "if (claim === null)\n        return 'lost';",
+    "if (claim === null) return 'kept';",
+    "if (claim === null) return 'lost';",
   ],
   [
     'intact-voters-need-quorum',
@@ -210,12 +210,12 @@ const inTable: readonly Mutant[] = rows.map(([name, test, fault, find, replace])
   name,
   fault,
   detectedBy: { script: 'standings.test.ts', test },
-  file: `engine/replication/trust/${ofLineage.test(name) ? 'lineage' : 'standings'}.js`,
+  file: `engine/replication/trust/${ofLineage.test(name) ? 'lineage' : 'standings'}.ts`,
   find,
   replace,
 }));
 
-const otherLists = 'engine/replication/trust/other-lists.js';
+const otherLists = 'engine/replication/trust/other-lists.ts';
 
 /** Deliberate faults in the decision whose vote counts. */
 export const standingMutants: readonly Mutant[] = [
@@ -264,7 +264,7 @@ export const standingMutants: readonly Mutant[] = [
       script: 'back-to-zookeeper.test.ts',
       test: 'three members serve in any order after two were synchronised as ZooKeeper on new disks',
     },
-    file: 'engine/replication/trust/trust.js',
+    file: 'engine/replication/trust/trust.ts',
     find: ', isFinal: false',
     replace: '',
   },
@@ -275,7 +275,7 @@ export const standingMutants: readonly Mutant[] = [
       script: 'back-to-zookeeper.test.ts',
       test: 'a foreign disk wins no election after a voter has run ZooKeeper on a new disk',
     },
-    file: 'engine/replication/trust/trust.js',
+    file: 'engine/replication/trust/trust.ts',
     find: '!view.isQuorum(keepers)',
     replace: 'true',
   },

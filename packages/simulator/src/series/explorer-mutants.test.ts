@@ -4,16 +4,14 @@ import { readFileSync } from 'node:fs';
 import { test } from 'node:test';
 import { fileURLToPath } from 'node:url';
 import { missingRules } from '../explorer/missing-rules.ts';
-import { compiledPathOf, mutate } from '../mutants/mutation.ts';
+import { sourceUrlOf } from '../mutants/mutation.ts';
 
-const program = fileURLToPath(new URL('../explorer/explore.js', import.meta.url));
+const program = fileURLToPath(new URL('../explorer/explore.ts', import.meta.url));
 
-test('each rule that the explorer takes out is in the compiled engine', () => {
+test('each rule that the explorer takes out is in the engine', () => {
   for (const rule of missingRules) {
-    mutate(
-      readFileSync(new URL(`../../../${compiledPathOf(rule)}`, import.meta.url), 'utf8'),
-      rule,
-    );
+    const source = readFileSync(sourceUrlOf(rule), 'utf8');
+    assert.equal(source.split(rule.find).length - 1, 1, rule.name);
   }
 });
 

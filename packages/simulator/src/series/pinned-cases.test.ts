@@ -9,7 +9,9 @@ import { summarize } from './series-summary.ts';
 for (const id of allowanceIds) {
   const { pinned } = allowanceTable[id];
   test(`${pinned} asserts that it needs ${id}`, () => {
-    const code = readFileSync(new URL(`../${pinned}.test.js`, import.meta.url), 'utf8');
+    const source = readFileSync(new URL(`../${pinned}.test.ts`, import.meta.url), 'utf8');
+    // The formatter begins the arguments of a long call on a new line.
+    const code = source.replaceAll(/\(\s+/g, '(');
     const uses = [`pin('${id}'`, `pinFirstSeed('${id}'`, `allowances.counts['${id}']`];
     assert.ok(uses.some((use) => code.includes(use)));
   });

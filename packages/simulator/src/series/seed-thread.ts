@@ -1,15 +1,18 @@
-import { Worker } from 'node:worker_threads';
+import { Worker, type WorkerOptions } from 'node:worker_threads';
 import type { SeedJob, SeedOutcome } from './seed-job.ts';
 
 /** Runs one seed at a time on a worker thread. An idle one does not keep the process alive. */
 export class SeedThread {
-  readonly #program: URL | string;
+  readonly #options: WorkerOptions;
   #worker: Worker | null = null;
   #onEnd: (error: Error) => void = () => {};
 
-  /** @param program `seed-worker.js` of this build, or of a copy with a deliberate fault */
-  constructor(program: URL | string = new URL('./seed-worker.js', import.meta.url)) {
-    this.#program = program;
+  /**
+   * @param options plant a deliberate fault. By default, the thread inherits the options of the
+   * process, and with them the fault of `simulate --fault`
+   */
+  constructor(options: Pick<WorkerOptions, 'execArgv' | 'env'> = {}) {
+    this.#options = options;
   }
 
   /** A seed that ends the thread has failed. The next one gets a new thread. */
@@ -32,9 +35,8 @@ export class SeedThread {
   }
 
   #start(): Worker {
-    const worker = new Worker(this.#program, {
-      // It prints no stack traces, so it needs no source maps.
-      execArgv: [],
+    const worker = new Worker(new URL('./seed-worker.ts', import.meta.url), {
+      ...this.#options,
       // Most objects of a seed then die before they are copied or promoted.
       resourceLimits: { maxYoungGenerationSizeMb: 192 },
     });

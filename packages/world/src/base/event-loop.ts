@@ -18,8 +18,13 @@ export function onUnhandledRejection(report: (reason: unknown) => void): () => v
   return () => platform.removeEventListener?.('unhandledrejection', listener);
 }
 
-const platform: Partial<Pick<typeof globalThis, 'process' | 'setImmediate'> & EventTarget> =
-  globalThis;
+/** The globals of Node.js that are used here. The web pages are checked without its types. */
+interface NodeGlobals {
+  setImmediate(task: () => void): unknown;
+  process: Record<'on' | 'off', (event: string, listener: (reason: unknown) => void) => unknown>;
+}
+
+const platform: Partial<NodeGlobals & EventTarget> = globalThis;
 
 /** One for each simulation that waits. */
 const tasks: (() => void)[] = [];

@@ -3,8 +3,8 @@
 import { mock } from 'node:test';
 import { ownCommands } from '@meerkat/shell';
 import { Command, CommanderError } from 'commander';
-import { shellOutline } from '#packages/cli/dist/commands/shell/shell-outline.js';
-import { buildProgram } from '#packages/cli/dist/program.js';
+import { shellOutline } from '#packages/cli/src/commands/shell/shell-outline.ts';
+import { buildProgram } from '#packages/cli/src/program.ts';
 import type { CommandUse } from './command-uses.ts';
 
 /** Returns why a use is refused, or null if it is accepted. */

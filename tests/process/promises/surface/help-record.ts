@@ -1,5 +1,5 @@
 import type { Command } from 'commander';
-import { repositoryRoot } from '../../../harness/paths.ts';
+import { repositoryRoot } from '../../../support/paths.ts';
 import { helpOf, programOf, visibleCommands } from './commands.ts';
 import { internalExport } from './internal-export.ts';
 

@@ -20,7 +20,7 @@ export async function internalExport<Value>(
         (file) =>
           file.endsWith('.ts') && declaration.test(readFileSync(join(source, file), 'utf8')),
       )
-      .map((file) => join(source, '../dist', file.replace(/ts$/, 'js')));
+      .map((file) => join(source, file));
   });
   const [module] = modules;
   if (module === undefined || modules.length > 1) {

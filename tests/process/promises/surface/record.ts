@@ -1,6 +1,6 @@
 import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
-import { repositoryRoot } from '../../../harness/paths.ts';
+import { repositoryRoot } from '../../../support/paths.ts';
 
 /**
  * The routes, the fields of `/api/v1/` and the metrics that a server offers: a sorted list with

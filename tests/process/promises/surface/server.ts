@@ -1,11 +1,11 @@
 import { writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { connect, type ZooKeeper } from '@meerkat/client';
-import { Ensemble } from '../../../harness/ensemble.ts';
-import { repositoryRoot, temporaryDirectory } from '../../../harness/paths.ts';
-import { freePort } from '../../../harness/ports.ts';
-import type { Config, ServerProcess } from '../../../harness/server-process.ts';
-import { until } from '../../../harness/until.ts';
+import { Ensemble } from '../../../support/ensemble.ts';
+import { repositoryRoot, temporaryDirectory } from '../../../support/paths.ts';
+import { freePort } from '../../../support/ports.ts';
+import type { Config, ServerProcess } from '../../../support/server-process.ts';
+import { until } from '../../../support/until.ts';
 import { internalExport } from './internal-export.ts';
 import { type OpenApi, routeFacts } from './routes.ts';
 

@@ -1,11 +1,11 @@
 import assert from 'node:assert/strict';
 import type { Page } from 'playwright-core';
-import { peerTest } from '../../../harness/peers.ts';
 import { checkPage } from '../../../support/accessibility.ts';
 import { startAdminServer } from '../../../support/admin/admin-servers.ts';
 import { button, openPage, row, see } from '../../../support/browser.ts';
 import { visit } from '../../../support/console/console-page.ts';
 import { connectFrom, createSampleTree, joinQueue } from '../../../support/console/sample-data.ts';
+import { peerTest } from '../../../support/peers.ts';
 
 peerTest(
   'the console is accessible',

@@ -1,9 +1,6 @@
 import assert from 'node:assert/strict';
 import { writeFileSync } from 'node:fs';
 import { join } from 'node:path';
-import { runMeerkat } from '../../../harness/meerkat.ts';
-import { temporaryDirectory } from '../../../harness/paths.ts';
-import { peerTest } from '../../../harness/peers.ts';
 import {
   backupKeys,
   objectsOf,
@@ -11,6 +8,9 @@ import {
   watchedServer,
 } from '../../../support/archive/supervised-backup.ts';
 import { openPage, see } from '../../../support/browser.ts';
+import { runMeerkat } from '../../../support/meerkat.ts';
+import { temporaryDirectory } from '../../../support/paths.ts';
+import { peerTest } from '../../../support/peers.ts';
 
 peerTest('the overview has the age of the backup and its last drill', ['chromium'], async (t) => {
   const store = temporaryDirectory('store');

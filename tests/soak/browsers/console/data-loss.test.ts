@@ -1,12 +1,12 @@
 import assert from 'node:assert/strict';
 import { readAcl } from '@meerkat/client';
 import type { Page, Route } from 'playwright-core';
-import { peerTest } from '../../../harness/peers.ts';
-import { until } from '../../../harness/until.ts';
 import { startAdminServer } from '../../../support/admin/admin-servers.ts';
 import { button, openPage, see } from '../../../support/browser.ts';
 import { untilOpen, visit } from '../../../support/console/console-page.ts';
 import { connectFrom } from '../../../support/console/sample-data.ts';
+import { peerTest } from '../../../support/peers.ts';
+import { until } from '../../../support/until.ts';
 
 peerTest(
   'the console loses no data',

@@ -1,17 +1,17 @@
 import assert from 'node:assert/strict';
 import { spawn } from 'node:child_process';
 import { join } from 'node:path';
-import { track } from '../../../harness/child-processes.ts';
-import { javaArguments } from '../../../harness/java-programs.ts';
-import { programsDirectory, repositoryRoot } from '../../../harness/paths.ts';
-import { peerTest, pythonPath } from '../../../harness/peers.ts';
-import { until } from '../../../harness/until.ts';
 import { startAdminEnsemble } from '../../../support/admin/admin-servers.ts';
 import { request } from '../../../support/admin/http.ts';
 import { openClient, sessionKeys } from '../../../support/admin/session-api.ts';
 import { button, openPage, row, see } from '../../../support/browser.ts';
+import { track } from '../../../support/child-processes.ts';
 import { signIn, visit } from '../../../support/console/console-page.ts';
+import { javaArguments } from '../../../support/java-programs.ts';
 import { Partner } from '../../../support/partner.ts';
+import { programsDirectory, repositoryRoot } from '../../../support/paths.ts';
+import { peerTest, pythonPath } from '../../../support/peers.ts';
+import { until } from '../../../support/until.ts';
 
 const peers = ['chromium', 'java', 'javac', 'zookeeper.jar', 'curator', 'kazoo'] as const;
 

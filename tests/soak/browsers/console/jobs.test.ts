@@ -1,9 +1,4 @@
 import assert from 'node:assert/strict';
-import { runMeerkatOk } from '../../../harness/meerkat.ts';
-import { peerTest } from '../../../harness/peers.ts';
-import { freePort } from '../../../harness/ports.ts';
-import { ServerProcess } from '../../../harness/server-process.ts';
-import { until } from '../../../harness/until.ts';
 import { adminKeys } from '../../../support/admin/admin-servers.ts';
 import { superuserKey } from '../../../support/admin/superuser.ts';
 import { button, openPage, see } from '../../../support/browser.ts';
@@ -16,7 +11,12 @@ import {
   openAction,
   previewTransfer,
 } from '../../../support/console/subtree-dialogs.ts';
+import { runMeerkatOk } from '../../../support/meerkat.ts';
+import { peerTest } from '../../../support/peers.ts';
+import { freePort } from '../../../support/ports.ts';
+import { ServerProcess } from '../../../support/server-process.ts';
 import { SlowDisk } from '../../../support/slow-disk.ts';
+import { until } from '../../../support/until.ts';
 
 peerTest('the console follows and stops long jobs', ['chromium', 'gcc'], async (suite) => {
   const disk = new SlowDisk();

@@ -1,8 +1,8 @@
 import assert from 'node:assert/strict';
 import type { Cluster } from '@meerkat/api';
-import { peerTest } from '../../../harness/peers.ts';
 import { watchedServer } from '../../../support/archive/supervised-backup.ts';
 import { openPage, see } from '../../../support/browser.ts';
+import { peerTest } from '../../../support/peers.ts';
 
 peerTest(
   'the overview offers the observers, and warns of certificates',

@@ -1,10 +1,10 @@
 import assert from 'node:assert/strict';
 import { createHash } from 'node:crypto';
-import { peerTest } from '../../../harness/peers.ts';
 import { startAdminServer } from '../../../support/admin/admin-servers.ts';
 import { button, openPage, row, see } from '../../../support/browser.ts';
 import { signIn } from '../../../support/console/console-page.ts';
 import { connectFrom } from '../../../support/console/sample-data.ts';
+import { peerTest } from '../../../support/peers.ts';
 
 peerTest('the console works on a phone', ['chromium'], async (suite) => {
   const user = 'CN=admin,OU=Platform,O=Example';

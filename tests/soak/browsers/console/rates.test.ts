@@ -2,10 +2,10 @@ import assert from 'node:assert/strict';
 import { setTimeout as delay } from 'node:timers/promises';
 import { connect } from '@meerkat/client';
 import type { Locator } from 'playwright-core';
-import { peerTest } from '../../../harness/peers.ts';
 import { startAdminEnsemble } from '../../../support/admin/admin-servers.ts';
 import { openPage, row, see } from '../../../support/browser.ts';
 import { visit } from '../../../support/console/console-page.ts';
+import { peerTest } from '../../../support/peers.ts';
 
 peerTest('the rates in the console are those of a known load', ['chromium'], async (suite) => {
   const { ensemble, urlOf } = await startAdminEnsemble(suite);

@@ -1,10 +1,10 @@
-import { peerTest } from '../../../harness/peers.ts';
 import { checkPage } from '../../../support/accessibility.ts';
 import { startAdminServer } from '../../../support/admin/admin-servers.ts';
 import { openClient } from '../../../support/admin/session-api.ts';
 import { superuserKey } from '../../../support/admin/superuser.ts';
 import { button, openPage, row, see } from '../../../support/browser.ts';
 import { signIn, visit } from '../../../support/console/console-page.ts';
+import { peerTest } from '../../../support/peers.ts';
 
 peerTest('a superuser finds a client in the console, and limits it', ['chromium'], async (t) => {
   const { server, url } = await startAdminServer(superuserKey);

@@ -1,10 +1,10 @@
 import assert from 'node:assert/strict';
-import { peerTest } from '../../../harness/peers.ts';
 import { startAdminEnsemble } from '../../../support/admin/admin-servers.ts';
 import { openClient } from '../../../support/admin/session-api.ts';
 import { superuserKey } from '../../../support/admin/superuser.ts';
 import { button, openPage, see } from '../../../support/browser.ts';
 import { signIn } from '../../../support/console/console-page.ts';
+import { peerTest } from '../../../support/peers.ts';
 
 peerTest("a superuser changes the leader in a follower's console", ['chromium'], async (t) => {
   const { ensemble, urlOf } = await startAdminEnsemble(t, {

@@ -3,7 +3,6 @@ import { once } from 'node:events';
 import { createServer } from 'node:http';
 import type { AddressInfo } from 'node:net';
 import type { TestContext } from 'node:test';
-import { peerTest } from '../../../harness/peers.ts';
 import { startAdminServer } from '../../../support/admin/admin-servers.ts';
 import { request } from '../../../support/admin/http.ts';
 import { button, openPage, row, see } from '../../../support/browser.ts';
@@ -13,6 +12,7 @@ import {
   createSampleTree,
   createTasks,
 } from '../../../support/console/sample-data.ts';
+import { peerTest } from '../../../support/peers.ts';
 
 peerTest(
   'the console reads and changes the tree',

@@ -4,12 +4,12 @@ import { existsSync, readFileSync, writeFileSync } from 'node:fs';
 import { get, type IncomingMessage } from 'node:http';
 import { join } from 'node:path';
 import { type TestContext, test } from 'node:test';
-import { runMeerkat } from '../../../harness/meerkat.ts';
-import { temporaryDirectory } from '../../../harness/paths.ts';
-import { peerTest } from '../../../harness/peers.ts';
-import { meerkatCommand, RunningProgram } from '../../../harness/running-program.ts';
-import { until } from '../../../harness/until.ts';
 import { openPage } from '../../../support/browser.ts';
+import { runMeerkat } from '../../../support/meerkat.ts';
+import { temporaryDirectory } from '../../../support/paths.ts';
+import { peerTest } from '../../../support/peers.ts';
+import { meerkatCommand, RunningProgram } from '../../../support/running-program.ts';
+import { until } from '../../../support/until.ts';
 
 peerTest(
   'three members elect a leader in a page that needs no other host',

@@ -2,10 +2,10 @@ import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { chosenSettings, EnsembleSimulation } from '@meerkat/simulator/browser';
 import type { Locator, Page } from 'playwright-core';
-import { experiments } from '#packages/playground/dist/seeds/lab.js';
-import { peerTest } from '../../../harness/peers.ts';
+import { experiments } from '#packages/playground/src/seeds/lab.ts';
 import { checkPage } from '../../../support/accessibility.ts';
 import { button, openPage, see } from '../../../support/browser.ts';
+import { peerTest } from '../../../support/peers.ts';
 import { openPlayground } from '../../../support/playground/playground.ts';
 
 const oneAck = '#seed=1&plain&fault=commit-on-minority';

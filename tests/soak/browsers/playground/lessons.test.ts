@@ -1,9 +1,9 @@
 import assert from 'node:assert/strict';
 import type { Locator, Page } from 'playwright-core';
-import { course } from '#packages/playground/dist/lessons/course/course.js';
-import { peerTest } from '../../../harness/peers.ts';
+import { course } from '#packages/playground/src/lessons/course/course.ts';
 import { checkPage } from '../../../support/accessibility.ts';
 import { button, see } from '../../../support/browser.ts';
+import { peerTest } from '../../../support/peers.ts';
 import { openPlayground } from '../../../support/playground/playground.ts';
 import { card, settled, step } from '../../../support/playground/stage.ts';
 
@@ -151,7 +151,7 @@ async function pressAll(control: Locator, ...items: string[]): Promise<void> {
   }
 }
 
-/** The tests are compiled without the types of the DOM. */
+/** The tests do not have the types of the DOM. */
 interface DomNode {
   readonly ownerDocument: { readonly activeElement: DomNode };
   readonly DOCUMENT_POSITION_FOLLOWING: number;

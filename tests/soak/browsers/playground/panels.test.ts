@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict';
-import { peerTest } from '../../../harness/peers.ts';
 import { checkPage } from '../../../support/accessibility.ts';
 import { button, see } from '../../../support/browser.ts';
+import { peerTest } from '../../../support/peers.ts';
 import { openPlayground } from '../../../support/playground/playground.ts';
 
 const statOutput =

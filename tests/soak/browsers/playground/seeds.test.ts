@@ -3,10 +3,10 @@ import { spawn } from 'node:child_process';
 import { join } from 'node:path';
 import { type TestContext, test } from 'node:test';
 import { EnsembleSimulation, factoryOf, RecipeSimulation } from '@meerkat/simulator/browser';
-import { runProgram, track } from '../../../harness/child-processes.ts';
-import { repositoryRoot } from '../../../harness/paths.ts';
-import { peerTest } from '../../../harness/peers.ts';
 import { openPage, see } from '../../../support/browser.ts';
+import { runProgram, track } from '../../../support/child-processes.ts';
+import { repositoryRoot } from '../../../support/paths.ts';
+import { peerTest } from '../../../support/peers.ts';
 import { openPlayground } from '../../../support/playground/playground.ts';
 
 /** `npm run simulate -- --open` without the compiler, which must not run beside other tests. */

@@ -1,8 +1,8 @@
 import assert from 'node:assert/strict';
 import type { Page } from 'playwright-core';
-import { peerTest } from '../../../harness/peers.ts';
 import { checkPage } from '../../../support/accessibility.ts';
 import { button, openPage, see } from '../../../support/browser.ts';
+import { peerTest } from '../../../support/peers.ts';
 import { openPlayground } from '../../../support/playground/playground.ts';
 import {
   card,

@@ -1,7 +1,7 @@
 import { writeFileSync } from 'node:fs';
 import { join } from 'node:path';
-import { temporaryDirectory } from '../../../harness/paths.ts';
 import { digestId } from '../../../support/clients.ts';
+import { temporaryDirectory } from '../../../support/paths.ts';
 import { TestAuthority } from '../../../support/security/pki.ts';
 import { WireClient } from '../../../support/wire-client.ts';
 

@@ -8,7 +8,7 @@ import { connect as connectPlain } from 'node:net';
 import { connect as connectTls } from 'node:tls';
 import { formatLong, formatZxid, OpCode, readStat } from '@meerkat/protocol';
 import { operations } from '@meerkat/simulator';
-import { hello } from '#packages/simulator/dist/testing/hostile-peer.js';
+import { hello } from '#packages/simulator/src/testing/hostile-peer.ts';
 import { ConnectionClosedError } from '../../wire.ts';
 import { WireClient } from '../../wire-client.ts';
 import { takesSession } from '../computed-password.ts';

@@ -4,8 +4,8 @@ import { readFileSync } from 'node:fs';
 import * as http from 'node:http';
 import * as https from 'node:https';
 import { join } from 'node:path';
-import { repositoryRoot } from '../../../harness/paths.ts';
 import { type RequestOptions, request } from '../../admin/http.ts';
+import { repositoryRoot } from '../../paths.ts';
 import type { Caller, Site } from './sites.ts';
 
 const record = readFileSync(

@@ -2,11 +2,11 @@
 import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import type { TestContext } from 'node:test';
-import { runMeerkatOk } from '../../../harness/meerkat.ts';
-import { temporaryDirectory } from '../../../harness/paths.ts';
-import { until } from '../../../harness/until.ts';
 import { startAdminEnsemble } from '../../admin/admin-servers.ts';
 import { asSuperuser, superuserKey } from '../../admin/superuser.ts';
+import { runMeerkatOk } from '../../meerkat.ts';
+import { temporaryDirectory } from '../../paths.ts';
+import { until } from '../../until.ts';
 import { keysOfMachine } from '../doors.ts';
 import { InitEnsemble } from '../init-ensemble.ts';
 

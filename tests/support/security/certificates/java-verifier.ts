@@ -1,8 +1,8 @@
 import { spawn } from 'node:child_process';
 import { createInterface } from 'node:readline';
 import type { TestContext } from 'node:test';
-import { track } from '../../../harness/child-processes.ts';
-import { javaArguments } from '../../../harness/java-programs.ts';
+import { track } from '../../child-processes.ts';
+import { javaArguments } from '../../java-programs.ts';
 import type { Settings } from '../lone-leader.ts';
 import { putFile } from '../tls-server.ts';
 import { dialAsPeer, listenAsPeer } from './parties.ts';

@@ -1,5 +1,5 @@
 import { join } from 'node:path';
-import { temporaryDirectory } from '../../../harness/paths.ts';
+import { temporaryDirectory } from '../../paths.ts';
 import {
   type CertificateOptions,
   expired,

@@ -7,7 +7,6 @@ import { Recording } from '../../recording/recording.ts';
 import { historyOf, lineOf, messageBefore, subjectsOf } from '../evidence.ts';
 import { faultsOf, neighbours, openingPosition, positionOf, roleChangesOf } from '../navigation.ts';
 import { readSeedFile, writeSeedFile } from '../seed-file.ts';
-import type { SeedRun } from '../seed-run.ts';
 import { recordSeed } from './record-seed.ts';
 
 const run = { options: { seed: 1 }, ...(await recordSeed(failing())) };
@@ -126,7 +125,7 @@ test('a file with invalid content is refused', async () => {
     { events: lines.toReversed() },
   ];
   for (const change of changes) {
-    assert.equal(await readSeedFile(await writeSeedFile({ ...run, ...change } as SeedRun)), null);
+    assert.equal(await readSeedFile(await writeSeedFile({ ...run, ...change })), null);
   }
 });
 

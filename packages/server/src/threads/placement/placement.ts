@@ -35,8 +35,7 @@ export class Placement implements TimerListener {
   constructor(host: PlacementHost, options: PlacementOptions) {
     this.#host = host;
     this.#options = options;
-    // The bundle of the server has a file of this name beside it too.
-    const program = new URL('./plain-worker.js', import.meta.url);
+    const program = new URL(import.meta.resolve('#plain-worker'));
     const { clock, log } = host;
     this.#pool = new IoThreadPool<ProgramTypes>(
       { program, settings: null, clock, onReport: () => {} },

@@ -27,7 +27,7 @@ export interface TestProgram {
 }
 
 /** The module of that program. */
-export const testProgram = new URL('./test-worker.js', import.meta.url);
+export const testProgram = new URL('./test-worker.ts', import.meta.url);
 
 /** The identities of every TLS client. */
 export const tlsIdentities = [{ scheme: 'x509', id: 'CN=Zoë' }];

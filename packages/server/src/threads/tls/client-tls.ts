@@ -44,8 +44,7 @@ export class ClientTls implements TlsLayer {
     });
     this.threads = new IoThreadPool<TlsProgram>(
       {
-        // The bundle of the server has a file of this name beside it too.
-        program: new URL('./tls-worker.js', import.meta.url),
+        program: new URL(import.meta.resolve('#tls-worker')),
         settings: { tls: endpoint.settings, handshakesMax: config.tlsHandshakesMax },
         clock,
         onReport: (report) =>

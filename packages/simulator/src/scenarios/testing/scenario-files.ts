@@ -1,8 +1,8 @@
 import { readdirSync } from 'node:fs';
 import { ScenarioRun } from './scenario-run.ts';
 
-/** The folder of the text files, in the sources. */
-export const scenarioFolder = new URL('../../../src/scenarios/', import.meta.url);
+/** The folder of the text files. */
+export const scenarioFolder = new URL('../', import.meta.url);
 
 export function scenarioNames(): string[] {
   return readdirSync(scenarioFolder)
