@@ -25,7 +25,7 @@ export interface Phase {
   readonly concurrency: number;
 }
 
-/** These begin first, so that no core is idle at the end. */
+/** The longest files begin first, so that no core is idle at the end. */
 export const longFiles: readonly string[] = [
   ...dividedFiles,
   ...quickProcessFiles,

@@ -122,7 +122,7 @@ function startProcess(files: readonly string[], options: RunOptions): ChildProce
       ...process.env,
       // Below `node --test`, a process with this variable would also report in Node's own way.
       NODE_TEST_CONTEXT: undefined,
-      // With this one, Node.js reads a file of root certificates at each start.
+      // With this variable, Node.js reads a file of root certificates at each start.
       ...(!files.some((source) => usesRegistry.test(source)) && { NODE_EXTRA_CA_CERTS: undefined }),
       // Threads and processes that a test starts from the sources inherit the cache.
       NODE_COMPILE_CACHE: compileCache,

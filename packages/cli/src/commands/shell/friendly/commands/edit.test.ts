@@ -20,8 +20,14 @@ async function edit(t: TestContext, original: string, ...steps: [string, Change?
     {
       ask: next,
       async lend(program) {
+        const { VISUAL } = process.env;
         process.env.VISUAL = await next();
-        return program();
+        try {
+          return await program();
+        } finally {
+          if (VISUAL === undefined) delete process.env.VISUAL;
+          else process.env.VISUAL = VISUAL;
+        }
       },
     },
   );
