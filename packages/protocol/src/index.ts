@@ -17,6 +17,7 @@ export { JuteWriter } from './jute/jute-writer.ts';
 export { decodeUtf8, encodeUtf8, utf8, utf8Bytes } from './jute/utf8.ts';
 export * from './keeper.ts';
 export * from './opcodes.ts';
+export * from './path-map.ts';
 export * from './paths.ts';
 export * from './raise.ts';
 export * from './records/generated.ts';

@@ -1,4 +1,4 @@
-import { childPath, Perms, parentOf, temporaryChildName } from '@meerkat/protocol';
+import { childPath, PathMap, Perms, parentOf, temporaryChildName } from '@meerkat/protocol';
 import type { EditPlan } from '../plan/edit-plan.ts';
 import type { Abilities } from '../tree/abilities.ts';
 import type { Content, Write } from '../tree/live-tree.ts';
@@ -22,11 +22,11 @@ export class Counters {
   readonly parents: string[] = [];
   readonly low: LowCounter[] = [];
   /** The minimums that `raise` is to set, and the present counters, by the path of the parent. */
-  readonly #raised = new Map<string, readonly [minimum: number, counter: number]>();
+  readonly #raised = new PathMap<readonly [minimum: number, counter: number]>();
 
   constructor(plan: EditPlan, raises: Abilities['raises']) {
-    const created = new Map<string, Content>();
-    const childCounts = new Map<string, number>();
+    const created = new PathMap<Content>();
+    const childCounts = new PathMap<number>();
     for (const edit of plan.edits) {
       if (edit.type !== 'create') continue;
       if (plan.minimums.get(edit.path)?.createCounter) created.set(edit.path, edit.content);
@@ -58,7 +58,7 @@ export class Counters {
   /** Returns the writes of the next transaction with their raises. */
   raise(writes: readonly Write[]): readonly Write[] {
     if (this.#raised.size === 0) return writes;
-    const parents = new Map<string, number[]>();
+    const parents = new PathMap<number[]>();
     for (const [at, { op, path }] of writes.entries()) {
       if (op !== 'create') continue;
       if (this.#raised.has(path)) parents.set(path, []);

@@ -1,4 +1,4 @@
-import { parentOf } from '@meerkat/protocol';
+import { PathSet, parentOf } from '@meerkat/protocol';
 import { type Edit, isTemporaryAcl } from '../plan/edit.ts';
 import type { EditConflict, EditPlan, PlanNote } from '../plan/edit-plan.ts';
 import type { LiveZnode } from '../tree/live-tree.ts';
@@ -49,7 +49,7 @@ export function reportOf(plan: CheckedPlan, charactersMax: number = Infinity): P
 
 /** Yields texts that change with the edits of a plan, and with each of these znodes. */
 export function* factsOf({ edits, present }: EditPlan, paths: Iterable<string>): Generator<string> {
-  const edited = new Set<string>();
+  const edited = new PathSet();
   for (const { type, path } of edits) {
     edited.add(path);
     yield `${type} ${path}\0`;
@@ -70,7 +70,7 @@ export function* factsOf({ edits, present }: EditPlan, paths: Iterable<string>):
  */
 export function* unorderedFactsOf({ edits, present }: EditPlan): Generator<string> {
   const stateOf = (znode?: LiveZnode) => znode && `${znode.czxid} ${znode.mzxid} ${znode.aversion}`;
-  const edited = new Set<string>();
+  const edited = new PathSet();
   for (const { type, path } of edits) {
     edited.add(path);
     const parent = present.get(parentOf(path));

@@ -1,4 +1,12 @@
-import { type Acl, childPath, ErrorCode, Perms, parentOf } from '@meerkat/protocol';
+import {
+  type Acl,
+  childPath,
+  ErrorCode,
+  PathMap,
+  PathSet,
+  Perms,
+  parentOf,
+} from '@meerkat/protocol';
 import { subtreeLimits } from '../base/limits.ts';
 import type { EditConflict, EditPlan } from '../plan/edit-plan.ts';
 import { tryWrites } from '../tree/abilities.ts';
@@ -13,7 +21,7 @@ import type { Part } from './parts.ts';
  */
 export class Rehearsal {
   readonly #tree: LiveTree;
-  readonly #tried = new Set<string>();
+  readonly #tried = new PathSet();
   readonly #aclKeys = new WeakMap<readonly Acl[], string>();
   #trials: Trial[] = [];
 
@@ -23,9 +31,9 @@ export class Rehearsal {
 
   /** Chooses the trials for the parts of a plan. */
   add(plan: EditPlan, parts: readonly Part[]): void {
-    const created = new Map<string, readonly Acl[]>();
+    const created = new PathMap<readonly Acl[]>();
     const plannedAcl = (path: string) => created.get(path) ?? plan.plannedAcls?.get(path);
-    const earlyAcls = new Map<string, readonly Acl[]>();
+    const earlyAcls = new PathMap<readonly Acl[]>();
     for (const { writes, lastEdit } of parts) {
       for (const write of writes) {
         // The ability to raise is all that this needs.

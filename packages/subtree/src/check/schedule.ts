@@ -1,4 +1,12 @@
-import { type Acl, depthOf, ErrorCode, parentOf, pathDepthMax } from '@meerkat/protocol';
+import {
+  type Acl,
+  depthOf,
+  ErrorCode,
+  PathMap,
+  PathSet,
+  parentOf,
+  pathDepthMax,
+} from '@meerkat/protocol';
 import { subtreeLimits } from '../base/limits.ts';
 import { closedAcl } from '../plan/curtain.ts';
 import { type Edit, isSameAcl } from '../plan/edit.ts';
@@ -21,7 +29,7 @@ export class Schedule {
   readonly #tree: Pick<LiveTree, 'chroot' | 'requestBytesMax'>;
   readonly #counters: Counters;
   /** ACL versions after the writes so far. */
-  readonly #aversions = new Map<string, number>();
+  readonly #aversions = new PathMap<number>();
   #stepsLeft: number = subtreeLimits.stepsMax;
 
   constructor(
@@ -92,7 +100,7 @@ export class Schedule {
 
   /** The size of the temporary children that a single transaction needs for its raises. */
   #bytesOfEmptyParents(): number {
-    const parents = new Set(this.#counters.parents);
+    const parents = new PathSet(this.#counters.parents);
     if (parents.size === 0) return 0;
     for (const { type, path } of this.#plan.edits)
       if (type === 'create') parents.delete(parentOf(path));

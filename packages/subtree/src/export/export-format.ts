@@ -15,7 +15,7 @@
 import type { AclEntry } from '@meerkat/api';
 import { decodeData, encodeData } from '@meerkat/api/transfer';
 import { parsePerms } from '@meerkat/client/browser';
-import { checkStringPath, formatPerms, openAclUnsafe, Perms } from '@meerkat/protocol';
+import { checkStringPath, formatPerms, openAclUnsafe, PathSet, Perms } from '@meerkat/protocol';
 import { subtreeLimits } from '../base/limits.ts';
 import type { ExportedZnode } from '../plan/plan-import.ts';
 
@@ -71,7 +71,7 @@ export function formatEnd(counts: ExportCounts): string {
  * @throws ExportFormatError, perhaps only after the last znode
  */
 export function* parseExport(text: string, znodesMax: number = Infinity): Generator<ExportedZnode> {
-  const paths = new Set<string>();
+  const paths = new PathSet();
   let needsEnd = false;
   let sizeAtHeader = 0;
   let number = 0;

@@ -1,4 +1,4 @@
-import { type Acl, type ErrorCode, parentOf, type Zxid } from '@meerkat/protocol';
+import { type Acl, type ErrorCode, PathMap, PathSet, parentOf, type Zxid } from '@meerkat/protocol';
 import type { LiveZnode, Numbers, Write } from '../tree/live-tree.ts';
 import type { Present } from '../tree/present.ts';
 import type { Curtain } from './curtain.ts';
@@ -92,12 +92,12 @@ export async function fitEdits(
     wanted.flatMap((edit) => ('content' in edit ? [edit.path, parentOf(edit.path)] : [edit.path])),
   );
   const { znodes } = present;
-  const childCounts = new Map<string, number>();
+  const childCounts = new PathMap<number>();
   for (const [path, znode] of znodes)
     if (!znode.isEphemeral) childCounts.set(path, znode.childCount);
   const fitting: Edit[] = [];
   const reasons = new Map<Edit, string>();
-  const edited = new Map<string, LiveZnode>();
+  const edited = new PathMap<LiveZnode>();
   for (const edit of wanted.toSorted(compareEdits)) {
     const live = znodes.get(edit.path);
     const znode = edited.get(edit.path) ?? live;
@@ -133,8 +133,8 @@ function temporaryAclText(edit: Edit, live: LiveZnode | undefined): string {
 
 /** Leaves the znodes alone that would keep a temporary ACL, and adds their edits to `reasons`. */
 function withoutHalfEdits(edits: Edit[], reasons: Map<Edit, string>): Edit[] {
-  const temporary = new Set(edits.filter(isTemporaryAcl).map(({ path }) => path));
-  const stopped = new Map<string, string>();
+  const temporary = new PathSet(edits.filter(isTemporaryAcl).map(({ path }) => path));
+  const stopped = new PathMap<string>();
   for (const [{ type, path }, reason] of reasons)
     if (type === 'setAcl' && temporary.has(path)) stopped.set(path, reason);
   return edits.filter((edit) => {
@@ -188,7 +188,7 @@ function stateConflict(edit: Edit, znode: LiveZnode | undefined): string | null 
  *
  * @param childCounts has the znodes that may have children
  */
-function updateChildCounts({ type, path }: Edit, childCounts: Map<string, number>): string | null {
+function updateChildCounts({ type, path }: Edit, childCounts: PathMap<number>): string | null {
   if (type !== 'create' && type !== 'delete') return null;
   const siblings = childCounts.get(parentOf(path));
   if (siblings === undefined) return 'has a missing or ephemeral parent';

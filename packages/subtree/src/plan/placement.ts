@@ -1,4 +1,13 @@
-import { type Acl, ErrorCode, isInSubtree, openAclUnsafe, parentOf } from '@meerkat/protocol';
+import {
+  type Acl,
+  ErrorCode,
+  isInSubtree,
+  openAclUnsafe,
+  PathMap,
+  PathSet,
+  parentOf,
+  type ReadonlyPathSet,
+} from '@meerkat/protocol';
 import { subtreeLimits } from '../base/limits.ts';
 import type { Content, LiveZnode, Numbers, ReadableTree } from '../tree/live-tree.ts';
 import { memoryOf, Present } from '../tree/present.ts';
@@ -32,7 +41,7 @@ export class Placement {
   readonly #tree: ReadableTree;
   readonly #options: PlacementOptions;
   /** The ACLs of the created znodes that may have children, including those in conflict. */
-  readonly #planned = new Map<string, readonly Acl[]>();
+  readonly #planned = new PathMap<readonly Acl[]>();
   #znodes: PlacedZnode[] = [];
   #bytes = 0;
 
@@ -61,7 +70,7 @@ export class Placement {
     const edits: Edit[] = [];
     const conflicts: EditConflict[] = [];
     const notes: PlanNote[] = [];
-    const minimums = new Map<string, Numbers>();
+    const minimums = new PathMap<Numbers>();
     for (const znode of znodes) {
       const { path } = znode;
       const step = this.#stepFor(znode, present.znodes, unreadable);
@@ -85,8 +94,8 @@ export class Placement {
   }
 
   /** Reads the znodes and their parents, except for those below a znode that is to be created. */
-  async #read(present: Present, znodes: readonly PlacedZnode[]): Promise<Set<string>> {
-    const [listed, belowNew] = [new Set<string>(), new Set<string>()];
+  async #read(present: Present, znodes: readonly PlacedZnode[]): Promise<PathSet> {
+    const [listed, belowNew] = [new PathSet(), new PathSet()];
     for (const { path } of znodes) {
       const parent = parentOf(path);
       (this.#planned.has(parent) || belowNew.has(parent) ? belowNew : listed).add(path);
@@ -105,7 +114,7 @@ export class Placement {
   #stepFor(
     znode: PlacedZnode,
     present: ReadonlyMap<string, LiveZnode>,
-    unreadable: ReadonlySet<string>,
+    unreadable: ReadonlyPathSet,
   ): Edit | EditConflict | null {
     const { path, data, acl, kind, ttlMs } = znode;
     if (this.#tree.chroot === '' && isInSubtree(path, '/zookeeper'))

@@ -1,5 +1,5 @@
 import type { Visit } from '@meerkat/client/walk';
-import { ErrorCode, isInSubtree, joinPaths, parentOf } from '@meerkat/protocol';
+import { ErrorCode, isInSubtree, joinPaths, PathMap, parentOf } from '@meerkat/protocol';
 import { abilitiesOf } from '../tree/abilities.ts';
 import { type LiveTree, type LiveZnode, persistent, walkLiveTree } from '../tree/live-tree.ts';
 import { Present } from '../tree/present.ts';
@@ -89,7 +89,7 @@ export async function* planMove(
   yield {
     ...plan,
     edits: [...plan.edits, ...moved.reverse().map(([path, znode]) => deleteEdit(path, znode))],
-    present: new Map([...above.znodes, ...plan.present]),
+    present: new PathMap([...above.znodes, ...plan.present]),
     conflicts: [...plan.conflicts, ...ephemerals],
     notes: [],
     isAtomic: true,
@@ -120,7 +120,7 @@ class Copy {
   readonly #from: string;
   readonly #to: string;
   #conflicts: EditConflict[] = [];
-  #sources = new Map<string, LiveZnode>();
+  #sources = new PathMap<LiveZnode>();
   #isFound = false;
 
   constructor(tree: LiveTree, from: string, to: string) {
@@ -156,7 +156,7 @@ class Copy {
     const plan = await this.placement.take();
     const [notes, present] = [this.notes, this.#sources];
     const conflicts = this.#isFound ? this.#conflicts : [missingConflict(this.#from)];
-    this.#sources = new Map();
+    this.#sources = new PathMap();
     [this.notes, this.#conflicts] = [[], []];
     for (const [path, znode] of plan.present) if (!present.has(path)) present.set(path, znode);
     return { ...plan, present, notes, conflicts: [...conflicts, ...plan.conflicts] };

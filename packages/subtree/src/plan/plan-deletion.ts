@@ -1,4 +1,4 @@
-import { ErrorCode, isInSubtree, parentOf } from '@meerkat/protocol';
+import { ErrorCode, isInSubtree, PathMap, parentOf } from '@meerkat/protocol';
 import { subtreeLimits } from '../base/limits.ts';
 import { type LiveZnode, persistent, type ReadableTree, walkLiveTree } from '../tree/live-tree.ts';
 import { memoryOf, Present } from '../tree/present.ts';
@@ -70,7 +70,7 @@ class Deletion {
   /** The parent of the subtree, if it can be read. */
   readonly #above: ReadonlyMap<string, LiveZnode>;
   readonly #branch: (readonly [path: string, znode: LiveZnode])[] = [];
-  #present = new Map<string, LiveZnode>();
+  #present = new PathMap<LiveZnode>();
   #edits: Edit[] = [];
   #conflicts: EditConflict[] = [];
   #notes: PlanNote[] = [];
@@ -118,7 +118,7 @@ class Deletion {
       conflicts: this.#conflicts,
       notes: this.#notes,
     };
-    this.#present = new Map();
+    this.#present = new PathMap();
     [this.#edits, this.#conflicts, this.#notes] = [[], [], []];
     this.#bytes = 0;
     return plan;

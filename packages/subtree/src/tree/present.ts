@@ -1,5 +1,5 @@
 import { walkLimits } from '@meerkat/client/walk';
-import { parentOf } from '@meerkat/protocol';
+import { PathMap, PathSet, parentOf } from '@meerkat/protocol';
 import { subtreeLimits } from '../base/limits.ts';
 import { observePhase } from '../base/phases.ts';
 import { PlanTooLargeError, UnreadableError } from '../base/plan-error.ts';
@@ -7,8 +7,8 @@ import { type LiveZnode, type ReadableTree, walkLiveTree } from './live-tree.ts'
 
 /** The znodes that were read from a running ensemble, up to a limit of memory. */
 export class Present {
-  readonly znodes: Map<string, LiveZnode> = new Map();
-  readonly #missing = new Set<string>();
+  readonly znodes: PathMap<LiveZnode> = new PathMap();
+  readonly #missing = new PathSet();
   readonly #tree: ReadableTree;
   #bytes = 0;
 
@@ -30,11 +30,11 @@ export class Present {
   }
 
   /** Like `read`, but returns the unreadable paths. It asks for no child of a missing znode. */
-  async tryToRead(paths: Iterable<string>, withData = true): Promise<Set<string>> {
+  async tryToRead(paths: Iterable<string>, withData = true): Promise<PathSet> {
     const isUnknown = (path: string) => !this.znodes.has(path) && !this.#missing.has(path);
-    const unread = [...new Set(paths)].filter(isUnknown).sort();
+    const unread = [...new PathSet(paths)].filter(isUnknown).sort();
     const advance = this.#beginPhase(unread.length);
-    const unreadable = new Set<string>();
+    const unreadable = new PathSet();
     let batch: string[] = [];
     for (let at = 0; at < unread.length || batch.length > 0;) {
       const start = at;
