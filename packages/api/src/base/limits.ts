@@ -12,6 +12,8 @@ export const apiLimits = {
   changesPageMax: 1000,
   /** Paths that a preview or a report lists of each kind. The others are only counted. */
   listedPathsMax: 100,
+  /** The part of each of these values that the preview of an import shows: a few lines. */
+  shownValueBytesMax: 256,
   /** Holders, and waiters, that a lock lists. The others are only counted. */
   contendersMax: 100,
   /** Length up to which the data of a lock node is shown as its label, bytes. */

@@ -32,7 +32,12 @@ export const shownDigest = Type.Optional(
   Type.String({ description: 'Of a preview: any other plan is refused with BADVERSION' }),
 );
 
-/** The field of a preview for that parameter. */
+/** A query parameter for a subtree that is in use. */
+export const acceptChanges = flag(
+  'Takes the subtree as it is met. A digest then binds only the identity and the ACL of its root',
+);
+
+/** The field of a preview for `shownDigest`. */
 export const PlanDigest = Type.String({
   description: 'Changes with the plan, and with its znodes',
 });
@@ -58,6 +63,15 @@ export const ErrorBody = Type.Object({
       { from: HexId, to: HexId, session: HexId },
       { description: 'The transactions of a plan that has stopped, as fields for /undo' },
     ),
+  ),
+  changedPath: Type.Optional(
+    Type.String({ description: 'The znode that has changed since a preview, or during a copy' }),
+  ),
+  canAccept: Type.Optional(
+    Type.Boolean({ description: 'true: with acceptChanges, such a change stops nothing' }),
+  ),
+  isComplete: Type.Optional(
+    Type.Boolean({ description: 'true: the whole copy is written, but differs from its source' }),
   ),
   oldest: Type.Optional(
     Type.String({ description: 'The oldest zxid at which a stream can start' }),

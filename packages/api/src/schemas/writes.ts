@@ -1,6 +1,6 @@
 import { type Static, Type } from 'typebox';
 import { apiLimits } from '../base/limits.ts';
-import { flag, noOtherFields, Path, PlanDigest, shownDigest } from './common.ts';
+import { acceptChanges, flag, noOtherFields, Path, PlanDigest, shownDigest } from './common.ts';
 import { AclEntry, Encoding, ZnodeStat } from './znodes.ts';
 
 // A list of types, since a validator that coerces turns null into '' in a union.
@@ -54,6 +54,7 @@ export const DeleteQuery = Type.Object(
     inParts: flag('With recursive: deletes any number of znodes'),
     dryRun: flag('Deletes nothing, and returns a preview'),
     digest: shownDigest,
+    acceptChanges,
   },
   noOtherFields,
 );

@@ -11,6 +11,8 @@ const reasons: Record<NonNullable<ImportEntry['reason']>, PlainText> = {
   noParent: 'has no parent',
   maskedAcl: 'ACL is masked',
   reserved: 'reserved',
+  readers: 'would get more readers',
+  sourceChanged: 'changed during the export',
 };
 
 const verbs = { conflict: 'conflict', change: 'set', create: 'create' } as const;

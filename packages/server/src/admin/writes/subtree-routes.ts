@@ -260,6 +260,7 @@ function reportOf(preview: Preview, digest: string): ImportReport {
       ...entries('change', paths.set),
       ...entries('create', paths.create),
     ],
+    notes: [],
     isExact,
     digest,
   };
