@@ -5,6 +5,8 @@ export { errorText } from './base/error-text.ts';
 export * from './base/ids.ts';
 export { Secret } from './base/secret.ts';
 export * from './base/side-format.ts';
+export * from './change-id.ts';
+export * from './change-tag.ts';
 export * from './child-pages.ts';
 export * from './connect.ts';
 export * from './errors.ts';

@@ -8,6 +8,7 @@ export { isProgressPath } from './apply/progress-znode.ts';
 export * from './apply/run-plan.ts';
 export * from './apply/series.ts';
 export * from './apply/write-parts.ts';
+export * from './apply/written.ts';
 export * from './base/limits.ts';
 export * from './base/phases.ts';
 export * from './base/plan-error.ts';

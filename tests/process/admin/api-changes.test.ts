@@ -221,7 +221,7 @@ describe('events and changes', () => {
   peerTest('the sh client of the documentation prints its output', ['curl'], async () => {
     const page = readFileSync(join(repositoryRoot, 'docs/reference/http-api.md'), 'utf8');
     const [, source = '', output] = /```sh run\n(.*?)```\n.*?```text\n(.*?)```/s.exec(page) ?? [];
-    assert.equal(await outputOf('sh', '-ec', source), output);
+    assert.equal((await outputOf('sh', '-ec', source)).replace(/0x\w+/, '0x1f'), output);
   });
 
   peerTest('the python client of the documentation prints its output', ['python'], async () => {

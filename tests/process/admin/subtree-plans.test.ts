@@ -126,7 +126,7 @@ describe('a change of a subtree does what its preview said', () => {
     const plan = (tree: LiveTree) => planDeletion(tree, '/eaten', { isUnconditional: true });
     const { apply } = await checkSeries(clientLiveTree(zk, 1_048_575), { plan }, false);
     for (const name of [1_000_000, 1_001_500, 1_001_501]) await zk.delete(`/eaten/${name}`);
-    const written = new Written();
+    const written = new Written('copy');
     await apply(written);
     assert.deepEqual([written.editCount, await zk.exists('/eaten')], [2498, null]);
   });
@@ -151,7 +151,7 @@ describe('a change of a subtree does what its preview said', () => {
       true,
     );
     assert.deepEqual([move.preview.conflicts, move.preview.isExact], [[], true]);
-    await move.apply(new Written());
+    await move.apply(new Written('copy'));
     const stats = [await bob.exists('/bobs/b'), await bob.exists('/bobs/b/fixed')];
     assert.deepEqual([stats[0]?.cversion, stats[1]?.version], [3, 1]);
     const copy = await checkSeries(
@@ -248,7 +248,7 @@ describe('a change of a subtree does what its preview said', () => {
     };
     const { apply } = await checkSeries(clientLiveTree(zk, 1_048_575), series, false);
     await zk.setData('/long/1009000', 'newer');
-    const written = new Written();
+    const written = new Written('copy');
     await assert.rejects(apply(written), /has changed since the plan/);
     assert.equal(written.editCount, 8000);
     assert.equal(await zk.getAllChildrenNumber('/long'), 72_000);

@@ -244,9 +244,11 @@ describe('history and undo through the admin server', () => {
       conflict,
       /^Ensemble: .*\n\/jobs exists again\nNothing is written\. `.*history \/jobs`/,
     );
-    const report = await accepted<UndoReport>(undo({ path: '/jobs', apply: true }));
+    const report = await accepted<UndoReport>(undo({ path: '/jobs' }));
     assert.ok(Check(UndoReport, report));
-    assert.deepEqual([report.written, await zk.getChildren('/jobs')], [[], []]);
+    assert.equal(report.conflicts[0]?.path, '/jobs');
+    await refused(undo({ path: '/jobs', apply: true }), 409, 'CANNOTUNDO');
+    assert.deepEqual(await zk.getChildren('/jobs'), []);
 
     await zk.setData('/jobs', 'first');
     await meerkat.output('undo /jobs');

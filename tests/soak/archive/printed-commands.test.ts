@@ -93,7 +93,7 @@ test('a plan warns if it begins in the middle of a deletion, and names its start
   const history = await run(['history', '-r', '/billing', '--only', 'delete', ...source]);
   assert.match(
     history,
-    new RegExp(`^[^\\n]* ${hex(0)}..${hex(19)}  deleted 20 znodes below /billing .*\\n$`),
+    new RegExp(`^[^\\n]* ${hex(0)}..${hex(19)}@0x\\w+  deleted 20 znodes below /billing .*\\n$`),
   );
 
   const live = [...source, '--server', server.connectString];
@@ -135,8 +135,8 @@ test('a restore joins a new disk to the store, but does not move a member to a c
   );
 });
 
-test('history names the earliest zxid if the deletions of a session have several lines', async (t) => {
-  const { server, file, errorsOf } = await setUp(t);
+test('an undo offers both readings if other work of the session divides a deletion', async (t) => {
+  const { server, file } = await setUp(t);
   await using app = await EditedTree.open(server, 'deploy:d');
   for (const path of ['/a', '/a/b', '/a/c']) await app.zk.create(path);
   await app.zk.delete('/a/b');
@@ -144,9 +144,9 @@ test('history names the earliest zxid if the deletions of a session have several
   await app.zk.setData('/a', 'other work');
   await app.zk.deleteTree('/a');
   await untilLogged(server.dataDirectory, app.zxid);
-  const notes = await errorsOf(['history', '-r', '/a', '--only', 'delete', '--source', file]);
-  assert.match(
-    notes,
-    new RegExp(`several of these lines.* --before 0x${firstZxid.toString(16)} --source '`),
-  );
+  const words = ['undo', '/a', '--source', file, '--server', server.connectString];
+  const { code, stderr } = await runMeerkat(words);
+  assert.equal(code, 1);
+  const long = `undo 0x${firstZxid.toString(16)}\\.\\.\\S+ --path /a --source '`;
+  assert.match(stderr, new RegExp(`2 deletions.*\\n.*\\n.*3 deletions.*\\n.* ${long}`));
 });

@@ -70,7 +70,7 @@ const place = (await findProgressPlace(tree, zk.sessionId, [])) ?? assert.fail()
 
 async function write(plan: CheckedPlan, journal: Journal | null, lossy = tree): Promise<void> {
   const send = journal ? await recordingSender(lossy, journal, place) : undefined;
-  await writeParts(lossy, plan, new Written(), send);
+  await writeParts(lossy, plan, new Written('undo'), send);
 }
 
 /** Loses the request of part `step / 2` for an even step, and its reply for an odd one. */

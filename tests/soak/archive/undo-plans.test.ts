@@ -101,13 +101,13 @@ test('a range can be limited to a path or a session, and then keeps the other wr
     edits.map(({ path }) => path),
     [theirs],
   );
-  await root.apply(await root.planUndo(zxid, { lastZxid: other.zxid, session }));
+  await root.apply(await root.planUndo(zxid, { lastZxid: other.zxid, sessions: [session] }));
   assert.deepEqual(
     [(await zk.getData(mine)).text, (await zk.getData(theirs)).text],
     ['{"a":1,"b":2}', 'theirs'],
   );
   await assert.rejects(
-    root.planUndo(zxid, { lastZxid: root.zxid, session }),
+    root.planUndo(zxid, { lastZxid: root.zxid, sessions: [session] }),
     /another session has changed/,
   );
 });

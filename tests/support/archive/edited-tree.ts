@@ -77,7 +77,7 @@ export class EditedTree {
   /** Writes a plan that has no problems, and returns the zxids. */
   async apply(plan: CheckedPlan): Promise<Zxid[]> {
     assert.deepEqual(problems(plan), []);
-    const written = new Written();
+    const written = new Written('undo');
     await writeParts(this.tree, plan, written);
     return written.zxids;
   }

@@ -1,6 +1,7 @@
+import { changeKinds } from '@meerkat/protocol';
 import { type Static, Type } from 'typebox';
 import { apiLimits } from '../base/limits.ts';
-import { flag, HexId, nullable, Path, TimeMs } from './common.ts';
+import { ChangeId, flag, HexId, nullable, Path, TimeMs } from './common.ts';
 import { ZnodeData } from './znodes.ts';
 
 /** The effect of a transaction on one znode. */
@@ -44,11 +45,14 @@ export const ChangeTypes = Type.String({
   description: 'Types of changes, with commas between',
 });
 
+/** The parameter that turns a list of revisions into the rows of the history. */
+export const foldFlag = flag('A change by the tools, or a recursive delete, is one row');
+
 /** The parameters of `GET /changes`. */
 export const ChangesQuery = Type.Object({
   path: Type.Optional(Path),
   exact: flag('Only the znode itself, not its descendants'),
-  fold: flag('A recursive delete is one change. A page may then exceed its limit'),
+  fold: foldFlag,
   from: Type.Optional(Bound),
   to: Type.Optional(Bound),
   session: Type.Optional(HexId),
@@ -61,18 +65,35 @@ export const ChangesQuery = Type.Object({
   ),
   after: Type.Optional(
     Type.String({
-      pattern: '^0x[0-9a-f]{1,16}-[0-9]{1,9}$',
+      pattern: '^0x[0-9a-f]{1,16}-[0-9]{1,9}(~.*)?$',
       description: 'The value of `next` in the previous page',
     }),
   ),
 });
 export type ChangesQuery = Static<typeof ChangesQuery>;
 
-/** The deletions of one session for which the newest of them stands. */
+/** What one of Meerkat's tools has recorded about the change of a transaction. */
+export const Tag = Type.Object({
+  kind: Type.Enum(changeKinds),
+  message: Type.String({ description: 'From the author; may be empty' }),
+  from: { ...HexId, description: 'The first transaction of the change' },
+});
+export type Tag = Static<typeof Tag>;
+
+/** The changes for which the newest of them stands. */
 export const Folded = Type.Object({
   path: { ...Path, description: 'The root of the subtree in which they were' },
   descendants: Type.Integer({ description: 'Number of deleted znodes below it' }),
   withRoot: Type.Boolean({ description: 'Whether the root itself was deleted' }),
+  effects: Type.Array(
+    Type.Object({
+      type: ZnodeChange.properties.type,
+      path: { ...Path, description: 'The root of the subtree with the znodes of this type' },
+      withRoot: Type.Boolean({ description: 'Whether the root is one of them' }),
+      count: Type.Integer(),
+    }),
+  ),
+  change: { ...ChangeId, description: 'With `path`, it makes POST /undo take back just this row' },
   from: { ...HexId, description: 'The first of the transactions' },
   time: { ...TimeMs, description: 'The time of that transaction, ms since 1970' },
 });
@@ -91,6 +112,7 @@ export const Change = Type.Object({
   cause: Type.Enum(['request', 'sessionEnd', 'cleanup'], {
     description: 'cleanup: the server has deleted a container or a znode with TTL',
   }),
+  tag: Type.Optional(Tag),
   folded: Type.Optional(Folded),
 });
 export type Change = Static<typeof Change>;
@@ -113,8 +135,8 @@ export const PastData = Type.Object({
 export type PastData = Static<typeof PastData>;
 
 /** The parameters in the path of `GET /changes/{zxid}/{index}`. */
-export const ChangeId = Type.Object({ zxid: HexId, index: Type.Integer({ minimum: 0 }) });
-export type ChangeId = Static<typeof ChangeId>;
+export const ChangePlace = Type.Object({ zxid: HexId, index: Type.Integer({ minimum: 0 }) });
+export type ChangePlace = Static<typeof ChangePlace>;
 
 /** The answer to `GET /changes/{zxid}/{index}`: the data before and after the change. */
 export const ChangeDetail = Type.Object({ change: Change, before: PastData, after: PastData });

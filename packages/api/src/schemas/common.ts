@@ -1,3 +1,4 @@
+import { changeIdPattern, changeMessageLengthMax } from '@meerkat/protocol';
 import { type Static, type TSchema, Type } from 'typebox';
 
 /** A value of `schema`, or null. */
@@ -10,6 +11,17 @@ export const HexId = Type.String({
   pattern: '^0x[0-9a-fA-F]{1,16}$',
   description: 'A 64-bit id in hexadecimal, as in the logs',
 });
+
+/** The transactions of one change. */
+export const ChangeId = Type.String({
+  pattern: changeIdPattern.source,
+  description: 'The id of the change, for POST /undo and meerkat undo',
+});
+
+/** The reason for a change, as a parameter or a field. */
+export const changeMessage = Type.Optional(
+  Type.String({ maxLength: changeMessageLengthMax, description: 'Is shown in the history' }),
+);
 
 /** A point in time. */
 export const TimeMs = Type.Number({ description: 'Milliseconds since 1970-01-01 UTC' });
@@ -63,6 +75,12 @@ export const ErrorBody = Type.Object({
       { from: HexId, to: HexId, session: HexId },
       { description: 'The transactions of a plan that has stopped, as fields for /undo' },
     ),
+  ),
+  change: Type.Optional({ ...ChangeId, description: 'The same transactions, as one id' }),
+  readings: Type.Optional(
+    Type.Array(Type.Object({ change: ChangeId, path: Path, time: TimeMs, count: Type.Integer() }), {
+      description: 'The short and the long reading of a deletion. Send `change` and `path` of one',
+    }),
   ),
   changedPath: Type.Optional(
     Type.String({ description: 'The znode that has changed since a preview, or during a copy' }),

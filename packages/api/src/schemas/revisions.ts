@@ -1,6 +1,6 @@
 import { type Static, Type } from 'typebox';
 import { apiLimits } from '../base/limits.ts';
-import { Bound, ChangeTypes, Folded, ZnodeChange } from './changes.ts';
+import { Bound, ChangeTypes, Folded, foldFlag, Tag, ZnodeChange } from './changes.ts';
 import { flag, HexId, nullable, Path, TimeMs } from './common.ts';
 import { AclEntry, ZnodeData } from './znodes.ts';
 
@@ -8,7 +8,7 @@ import { AclEntry, ZnodeData } from './znodes.ts';
 export const RevisionsQuery = Type.Object({
   path: Path,
   recursive: flag('Also the descendants'),
-  fold: flag('A recursive delete is one revision'),
+  fold: foldFlag,
   from: Type.Optional(Bound),
   to: Type.Optional(Bound),
   session: Type.Optional(HexId),
@@ -42,6 +42,7 @@ export const Revision = Type.Object({
   acl: Type.Optional(Type.Array(AclEntry, { description: 'Password hashes are replaced by x' })),
   before: Type.Optional(ZnodeData),
   after: Type.Optional(ZnodeData),
+  tag: Type.Optional(Tag),
   folded: Type.Optional(Folded),
 });
 export type Revision = Static<typeof Revision>;
@@ -49,7 +50,7 @@ export type Revision = Static<typeof Revision>;
 /** The answer to `GET /revisions`, newest first. Even an empty page can have a next one. */
 export const RevisionsPage = Type.Object({
   revisions: Type.Array(Revision),
-  next: nullable(HexId, 'The value of `to` for the next page'),
+  next: nullable(Type.String(), 'The value of `to` for the next page'),
   missingBefore: nullable(HexId, 'The member lacks, or may not show, the earlier transactions'),
   hint: nullable(Type.String(), 'Where those can be found'),
   unverifiedElection: Type.Optional(HexId),

@@ -2,6 +2,8 @@ import { type Static, Type } from 'typebox';
 import { apiLimits } from '../base/limits.ts';
 import {
   acceptChanges,
+  ChangeId,
+  changeMessage,
   flag,
   IsExact,
   noOtherFields,
@@ -27,6 +29,7 @@ export const ImportQuery = Type.Object(
     ignoreAcls: flag('Creates znodes that are open to all'),
     acceptChanges: flag('Takes an export whose source was written while it was read'),
     digest: shownDigest,
+    message: changeMessage,
   },
   noOtherFields,
 );
@@ -39,6 +42,7 @@ export const MoveQuery = Type.Object(
     to: Path,
     dryRun: flag('Writes nothing, and returns the report'),
     digest: shownDigest,
+    message: changeMessage,
   },
   noOtherFields,
 );
@@ -84,6 +88,7 @@ export type ImportEntry = Static<typeof ImportEntry>;
 /** The answer to `POST /import`, `/copy` and `/move`. The error `CONFLICT` has these fields too. */
 export const ImportReport = Type.Object({
   applied: Type.Boolean({ description: 'false after a dry run or a conflict: nothing is written' }),
+  change: Type.Optional(ChangeId),
   created: Type.Integer(),
   changed: Type.Integer(),
   unchanged: Type.Integer(),

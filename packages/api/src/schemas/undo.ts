@@ -1,14 +1,30 @@
 import { type Static, Type } from 'typebox';
 import { ZnodeChange } from './changes.ts';
-import { HexId, IsExact, noOtherFields, nullable, Path } from './common.ts';
+import {
+  ChangeId,
+  changeMessage,
+  HexId,
+  IsExact,
+  noOtherFields,
+  nullable,
+  Path,
+} from './common.ts';
 
-/** The body of `POST /undo`. Without `from`, it selects the latest deletion or change of `path`. */
+/** The ids of sessions, with commas between them. */
+const Sessions = Type.String({ pattern: '^0x[0-9a-fA-F]{1,16}(,0x[0-9a-fA-F]{1,16})*$' });
+
+/** The body of `POST /undo`. A `path` alone selects its latest deletion or change. */
 export const UndoBody = Type.Object(
   {
     path: Type.Optional(Path),
+    change: Type.Optional({ ...ChangeId, description: 'In place of `from`, `to` and `session`' }),
+    message: changeMessage,
     from: Type.Optional({ ...HexId, description: 'The first transaction; `path` then limits it' }),
     to: Type.Optional({ ...HexId, description: 'The last transaction. Default: `from`' }),
-    session: Type.Optional({ ...HexId, description: 'With `from`: only those of this session' }),
+    session: Type.Optional({
+      ...Sessions,
+      description: 'With `from`: only those of these sessions',
+    }),
     apply: Type.Optional(Type.Boolean({ description: 'Writes. Default: only the plan is made' })),
     digest: Type.Optional(Type.String({ description: 'Of a preview: another plan is refused' })),
     raise: Type.Optional(Type.Boolean({ description: 'false: versions and counters start again' })),
@@ -42,7 +58,7 @@ const Note = Type.Union([
 /** The answer to `POST /undo`. */
 export const UndoReport = Type.Object({
   selection: Type.Object(
-    { from: HexId, to: HexId, path: Type.Optional(Path), session: Type.Optional(HexId) },
+    { from: HexId, to: HexId, path: Type.Optional(Path), session: Type.Optional(Sessions) },
     { description: 'The changes that are taken back, as fields for a further request' },
   ),
   plan: Type.Object({
@@ -66,7 +82,7 @@ export const UndoReport = Type.Object({
     bytes: Type.Integer(),
   }),
   digest: Type.String({ description: 'Changes with the plan, and with the znodes that it edits' }),
-  conflicts: Type.Array(Conflict, { description: 'If there is one, nothing is written' }),
+  conflicts: Type.Array(Conflict, { description: 'Of a dry run. With `apply`, the status is 409' }),
   splitDeletion: nullable(
     Type.Object({ path: Path, from: HexId, time: Type.Number() }),
     'A deletion that has begun before the selection, and returns only in part',
@@ -76,6 +92,7 @@ export const UndoReport = Type.Object({
     description: 'In a preview: the change that the selected one has taken back, and that returns',
   }),
   written: Type.Array(HexId, { description: 'The transactions of the undo' }),
+  change: Type.Optional({ ...ChangeId, description: 'The undo itself, if it has written' }),
   writer: { ...HexId, description: 'Their session' },
 });
 export type UndoReport = Static<typeof UndoReport>;

@@ -1,6 +1,15 @@
 import { type Static, Type } from 'typebox';
 import { apiLimits } from '../base/limits.ts';
-import { acceptChanges, flag, noOtherFields, Path, PlanDigest, shownDigest } from './common.ts';
+import {
+  acceptChanges,
+  ChangeId,
+  changeMessage,
+  flag,
+  noOtherFields,
+  Path,
+  PlanDigest,
+  shownDigest,
+} from './common.ts';
 import { AclEntry, Encoding, ZnodeStat } from './znodes.ts';
 
 // A list of types, since a validator that coerces turns null into '' in a union.
@@ -54,6 +63,7 @@ export const DeleteQuery = Type.Object(
     inParts: flag('With recursive: deletes any number of znodes'),
     dryRun: flag('Deletes nothing, and returns a preview'),
     digest: shownDigest,
+    message: changeMessage,
     acceptChanges,
   },
   noOtherFields,
@@ -61,7 +71,7 @@ export const DeleteQuery = Type.Object(
 export type DeleteQuery = Static<typeof DeleteQuery>;
 
 /** The answer to `DELETE /znodes/{path}`. */
-export const Deleted = Type.Object({ deleted: Type.Integer() });
+export const Deleted = Type.Object({ deleted: Type.Integer(), change: Type.Optional(ChangeId) });
 export type Deleted = Static<typeof Deleted>;
 
 /** The answer to `DELETE /znodes/{path}?dryRun`. */

@@ -37,8 +37,6 @@ export const archiveLimits = {
   oldDataBytesMax: 536_870_912,
   /** Ephemerals that a query follows in logs that do not list their deletions. */
   followedEphemeralsMax: 4_000_000,
-  /** Other changes during a recursive delete. After more, it is reported in parts. */
-  foldBacklogMax: 1000,
   /** Number of znodes that the transactions of one undo have changed. */
   undonePathsMax: 1_000_000,
   /** Number of earlier values of a znode in which an undo looks for the one that has returned. */

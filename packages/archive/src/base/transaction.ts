@@ -9,11 +9,13 @@ import {
 import {
   type Acl,
   asZxid,
+  type ChangeTag,
   formatLong,
   JuteError,
   JuteReader,
   OpCode,
   readAcl,
+  readChangeTag,
 } from '@meerkat/protocol';
 import type { Stamp } from './point.ts';
 import type { Lifetime } from './znode.ts';
@@ -27,6 +29,8 @@ export interface Transaction extends Stamp {
   readonly type: TransactionCode;
   /** None if the request has failed, or if a closeSession does not list its ephemerals. */
   readonly changes: readonly Change[];
+  /** Only of a multi that one of Meerkat's tools has written. */
+  readonly tag?: ChangeTag;
 }
 
 /** The effect of a transaction on one znode. */
@@ -78,6 +82,8 @@ export function decodeTransaction(bytes: Uint8Array, start: number, end: number)
   const zxid = asZxid(reader.readSafeLong());
   const timeMs = reader.readSafeLong();
   const type = reader.readInt() as TransactionCode;
+  if (type === OpCode.multi)
+    return { zxid, timeMs, session, cxid, type, ...readMulti(reader, session, zxid) };
   return { zxid, timeMs, session, cxid, type, changes: readChanges(type, reader, session) };
 }
 
@@ -147,7 +153,7 @@ function readChanges(type: TransactionCode, reader: JuteReader, session: string)
       if (!hasPathList(reader)) return [];
       return Array.from({ length: reader.readVectorCount(4) }, () => readDeletion(reader));
     case OpCode.multi:
-      return readMulti(reader, session);
+      throw new JuteError('A multi contains another multi');
     case OpCode.check:
     case OpCode.createSession:
     case OpCode.error:
@@ -179,16 +185,21 @@ function readDeletion(reader: JuteReader): DeleteChange {
 }
 
 /** Java keeps the operations before an error in the record, but they have no effect. */
-function readMulti(reader: JuteReader, session: string): Change[] {
+function readMulti(
+  reader: JuteReader,
+  session: string,
+  zxid: number,
+): Pick<Transaction, 'changes' | 'tag'> {
   const changes: Change[] = [];
+  let tag: ChangeTag | undefined;
   const part = new JuteReader();
   for (let left = reader.readVectorCount(8); left > 0; left--) {
     const type = reader.readInt() as TransactionCode;
-    if (type === OpCode.error) return [];
-    if (type === OpCode.multi) throw new JuteError('A multi contains another multi');
+    if (type === OpCode.error) return { changes: [] };
     const length = Math.max(0, reader.skipBuffer());
     part.reset(reader.bytes, reader.position - length, reader.position);
     for (const change of readChanges(type, part, session)) changes.push(change);
+    if (type !== OpCode.check) tag ??= readChangeTag(part, zxid);
   }
-  return changes;
+  return tag === undefined ? { changes } : { changes, tag };
 }

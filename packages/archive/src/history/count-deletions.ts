@@ -1,12 +1,13 @@
 import { OpCode } from '@meerkat/protocol';
-import { type Fold, foldDeletions } from './fold-deletions.ts';
+import { type Fold, isFold } from './fold.ts';
+import { foldChanges } from './fold-changes.ts';
 import { selectSubtree } from './index/path-selection.ts';
 import { type Gap, type HistoryQuery, isGap, type LogSearch } from './log-search.ts';
 import { type Revision, revisions, withoutData } from './revisions.ts';
 
 /**
- * Like `foldDeletions`, for the revisions of one znode, which lack its descendants. The subtree is
- * read once, and only from the newest deletion of the znode on.
+ * Like `foldChanges`, for the revisions of one znode, which lack its descendants: each deletion
+ * becomes its fold. The subtree is read once, and only from the newest deletion of the znode on.
  *
  * @param results those of `query`, newest first
  */
@@ -20,12 +21,14 @@ export async function* countDeletions(
     const { zxid } = deletion.transaction;
     const { path } = deletion.change;
     const subtree = { ...query, paths: selectSubtree(path), throughZxid: zxid };
-    folds ??= foldDeletions(withoutData(revisions(search, subtree), () => true));
+    folds ??= foldChanges(
+      withoutData(revisions(search, subtree), () => true),
+      { isListed: ({ change }) => change.type === 'delete' && change.path === path },
+    );
     for (;;) {
       const { value: fold } = await folds.next();
-      if (fold !== undefined && isGap(fold)) continue;
-      if (fold === undefined || fold.transaction.zxid < zxid) return deletion;
-      if ('first' in fold && fold.change.path === path) return fold;
+      if (fold === undefined) return deletion;
+      if (isFold(fold) && fold.first.zxid <= zxid) return fold;
     }
   };
   for await (const result of results) {

@@ -1,14 +1,13 @@
-import { formatZxid, isInSubtree, OpCode, parentOf, shellWord } from '@meerkat/protocol';
+import { asZxid, formatZxid, isInSubtree, OpCode, parentOf, shellWord } from '@meerkat/protocol';
 import { ArchiveError } from '../base/archive-error.ts';
 import type { Transaction } from '../base/transaction.ts';
+import type { UndoRequest } from '../base/undo-request.ts';
 import { IncompleteSourceError, type Source } from '../source/source.ts';
-import type { UndoRequest } from '../subtree/plan-undo.ts';
 import { isStartOfHistory } from './begins-empty.ts';
-import { foldDeletions } from './fold-deletions.ts';
+import { deletesOnlyEphemerals, deletionEndingWith } from './deletion-readings.ts';
 import { selectPaths, selectSubtree } from './index/path-selection.ts';
 import { isGap, type LogSearch } from './log-search.ts';
 import { pathTransactions } from './path-transactions.ts';
-import { revisions, withoutData } from './revisions.ts';
 
 /**
  * Selects the latest deletion or change of a znode. A recursive delete is one change, and so is a
@@ -18,32 +17,47 @@ import { revisions, withoutData } from './revisions.ts';
  * repeated must not delete what it has brought back.
  *
  * @throws NoChangeError; IncompleteSourceError if the change may be older than the logs;
- *   ArchiveError if znodes below it have been deleted since
+ *   AmbiguousDeletionError; ArchiveError if znodes below it have been deleted since
  */
 export async function latestChange(
   source: Source,
   search: LogSearch,
   path: string,
   throughZxid: number = Infinity,
-): Promise<Required<UndoRequest>> {
-  const { zxid: lastZxid, session, changes } = await lastEdit(source, search, path, throughZxid);
-  const request = { firstZxid: lastZxid, lastZxid, path, session };
+): Promise<UndoRequest> {
+  const last = await lastEdit(source, search, path, throughZxid);
+  const { zxid: lastZxid, session, changes, tag } = last;
+  const request = { firstZxid: lastZxid, lastZxid, path, sessions: [session] };
   if (changes.at(-1)?.type !== 'delete') {
-    await refuseLaterDeletions(search, path, lastZxid, throughZxid);
+    await refuseLaterDeletions(source, search, path, lastZxid, throughZxid);
     return request;
   }
   const moveRoot = await rootOfMove(search, path, lastZxid);
   if (moveRoot !== null) return { ...request, path: moveRoot };
-  const query = { paths: selectSubtree(path), throughZxid: lastZxid, newestFirst: true };
-  for await (const fold of foldDeletions(withoutData(revisions(search, query), () => true))) {
-    if (!('first' in fold) || fold.change.path !== path) continue;
-    const firstZxid = fold.first.zxid;
-    if (firstZxid !== (await source.logs())[0]?.zxid) return { ...request, firstZxid };
-    throw new IncompleteSourceError(
-      `The deletion of ${path} may have begun before ${formatZxid(firstZxid)}, where ${source.name} starts.`,
-    );
+  if (last.type === OpCode.closeSession) return request;
+  if (tag === undefined) return deletionEndingWith(source, search, path, last);
+  return { ...request, ...(await taggedChange(source, search, path, tag.firstZxid, lastZxid)) };
+}
+
+/** Returns the transactions in a subtree of the change that has begun at `firstZxid`. */
+async function taggedChange(
+  source: Source,
+  search: LogSearch,
+  path: string,
+  firstZxid: number,
+  throughZxid: number,
+): Promise<Pick<UndoRequest, 'firstZxid' | 'sessions'>> {
+  const sessions = new Set<string>();
+  const query = { paths: selectSubtree(path), afterZxid: firstZxid - 1, throughZxid };
+  for await (const result of search.find(query)) {
+    if (isGap(result)) {
+      throw new IncompleteSourceError(
+        `The deletion of ${path} has begun at ${formatZxid(firstZxid)}, and ${source.name} lacks transactions before ${formatZxid(result.beforeZxid)}.`,
+      );
+    }
+    if (result.tag?.firstZxid === firstZxid) sessions.add(result.session);
   }
-  return request;
+  return { firstZxid: asZxid(firstZxid), sessions: [...sessions] };
 }
 
 /** A znode has never been deleted or changed. */
@@ -68,23 +82,31 @@ async function rootOfMove(search: LogSearch, path: string, zxid: number): Promis
 
 /** After a recursive delete that has left the znode itself, its last change is seldom meant. */
 async function refuseLaterDeletions(
+  source: Source,
   search: LogSearch,
   path: string,
   changeZxid: number,
   throughZxid: number,
 ): Promise<void> {
-  const query = { paths: selectSubtree(path), throughZxid, newestFirst: true };
+  const sessions = new Set<string>();
+  let [firstZxid, lastZxid] = [asZxid(0), asZxid(0)];
+  const query = { paths: selectSubtree(path), afterZxid: changeZxid, throughZxid };
   for await (const result of pathTransactions(search, query)) {
-    if (isGap(result) || result.zxid <= changeZxid) return;
-    const deletes = result.changes.some(({ type }) => type === 'delete');
-    if (!deletes || result.type === OpCode.closeSession) continue;
-    const word = shellWord(path);
-    throw new ArchiveError(
-      `Cannot tell what to undo: znodes below ${path} were deleted after its last change. For the ` +
-        `deletions, take the zxids from \`meerkat history -r ${word} --only delete\`. For the ` +
-        `change, run \`meerkat undo ${formatZxid(changeZxid)} --path ${word}\`.`,
-    );
+    if (isGap(result) || result.type === OpCode.closeSession) continue;
+    if (!result.changes.some(({ type }) => type === 'delete')) continue;
+    sessions.add(result.session);
+    [firstZxid, lastZxid] = [firstZxid || result.zxid, result.zxid];
   }
+  // The servers delete an emptied container themselves, as after the release of a lock.
+  sessions.delete('0x0');
+  const deletions = { firstZxid, lastZxid, path, sessions: [...sessions] };
+  if (sessions.size === 0 || (await deletesOnlyEphemerals(source, search, deletions))) return;
+  const word = shellWord(path);
+  throw new ArchiveError(
+    `Cannot tell what to undo: znodes below ${path} were deleted after its last change. For the ` +
+      `deletions, take their change from \`meerkat history -r ${word} --only delete\`. For the ` +
+      `change, run \`meerkat undo ${formatZxid(changeZxid)} --path ${word}\`.`,
+  );
 }
 
 async function lastEdit(

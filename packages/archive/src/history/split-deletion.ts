@@ -1,115 +1,100 @@
 import { asZxid, type Zxid } from '@meerkat/protocol';
-import type { EditPlan } from '@meerkat/subtree';
 import { ArchiveError } from '../base/archive-error.ts';
-import { archiveLimits } from '../base/limits.ts';
+import type { Stamp } from '../base/point.ts';
 import type { Transaction } from '../base/transaction.ts';
-import { findBoundary, firstStamp } from '../source/find-boundary.ts';
-import type { Source, SourceLog } from '../source/source.ts';
-import type { UndoRequest } from '../subtree/plan-undo.ts';
-import { type Fold, foldDeletions, slowPauseMsMax } from './fold-deletions.ts';
+import { isOfChange, type UndoRequest } from '../base/undo-request.ts';
+import { findBoundary } from '../source/find-boundary.ts';
+import type { Source } from '../source/source.ts';
+import { deletesOnlyEphemerals } from './deletion-readings.ts';
+import { isPause, joiningMsMax } from './deletion-runs.ts';
+import { changeIdOf, type Fold, foldRoot, isFold } from './fold.ts';
+import { foldChanges } from './fold-changes.ts';
 import { selectSubtree } from './index/path-selection.ts';
 import { type Gap, isGap, LogSearch } from './log-search.ts';
 import { type Revision, revisions, withoutData } from './revisions.ts';
 
 /**
- * Finds a deletion in a subtree that has begun at `zxid`, and goes on after it. Returns null if the
- * source shows none. Damage is no error: the plan that asks does not depend on the answer.
+ * Finds a row of the history of a subtree that deletes znodes, has begun at `zxid`, and goes on
+ * after it. Returns null if the source shows none. Damage is no error: the plan that asks does not
+ * depend on the answer.
+ *
+ * @param isWanted leaves out the rows that the plan has nothing to do with
  */
-export function findSplitDeletion(source: Source, root: string, zxid: Zxid): Promise<Fold | null> {
-  return find({ ...source, onUnverified: () => {} }, root, zxid).catch((error: unknown) => {
+export function findSplitDeletion(
+  source: Source,
+  root: string,
+  zxid: Zxid,
+  isWanted: (transaction: Revision['transaction']) => boolean = () => true,
+): Promise<Fold | null> {
+  const quiet = { ...source, onUnverified: () => {} };
+  return find(quiet, root, zxid, isWanted).catch((error: unknown) => {
     if (error instanceof ArchiveError) return null;
     throw error;
   });
 }
 
 /** Like `findSplitDeletion`, for the deletion of which an undo would bring back only the end. */
-export async function splitByUndo(
-  source: Source,
-  { path, firstZxid }: UndoRequest,
-  { edits }: EditPlan,
-): Promise<Fold | null> {
-  const returning = edits.find(({ type }) => type === 'create')?.path;
-  if (returning === undefined) return null;
-  return findSplitDeletion(source, path ?? `/${returning.split('/')[1]}`, asZxid(firstZxid - 1));
+export function splitByUndo(source: Source, request: UndoRequest): Promise<Fold | null> {
+  const { path = '/', firstZxid, lastZxid } = request;
+  const isUndone = (transaction: Revision['transaction']) =>
+    transaction.zxid <= lastZxid && isOfChange(request, transaction);
+  return findSplitDeletion(source, path, asZxid(firstZxid - 1), isUndone);
 }
 
-async function find(source: Source, root: string, zxid: Zxid): Promise<Fold | null> {
+async function find(
+  source: Source,
+  root: string,
+  zxid: Zxid,
+  isWanted: (transaction: Revision['transaction']) => boolean,
+): Promise<Fold | null> {
   const { firstOut } = await findBoundary(source, { kind: 'zxid', zxid });
   if (firstOut === null) return null;
   const search = await LogSearch.open(source);
   const paths = selectSubtree(root);
-  const logs = await source.logs();
-  const [earlier, later] = [
-    logs.filter((log) => log.zxid <= zxid),
-    logs.filter((log) => log.zxid > zxid),
-  ];
-  const firstLog = await firstLogBeyond(earlier.reverse(), firstOut.timeMs, lookBackMs);
-  const before = { paths, afterZxid: (firstLog?.zxid ?? 1) - 1, newestFirst: true };
-  if (!(await endsWithDeletion(search.find({ ...before, throughZxid: zxid })))) return null;
-  const endLog = await firstLogBeyond(later, firstOut.timeMs, slowPauseMsMax);
-  const after = { paths, afterZxid: zxid, throughZxid: (endLog?.zxid ?? Infinity) - 1 };
+  const isListed = ({ change, transaction }: Revision) =>
+    change.type === 'delete' && transaction.zxid > zxid && isWanted(transaction);
+  const mayBeInRun = await endsWithDeletion(
+    search.find({ paths, throughZxid: zxid, newestFirst: true }),
+    firstOut,
+  );
+  // By then, a run has reached the deletion of its root, or has enough deletions without it.
+  const endMs = firstOut.timeMs + joiningMsMax;
   let throughZxid: number = zxid;
-  let count = 0;
-  for await (const result of search.find(after)) {
-    if (isGap(result) || ++count > archiveLimits.foldBacklogMax) break;
-    if (result.timeMs > firstOut.timeMs + slowPauseMsMax) break;
-    if (result.changes.some(({ type }) => type === 'delete')) throughZxid = result.zxid;
+  for await (const result of search.find({ paths, afterZxid: zxid })) {
+    if (isGap(result) || result.timeMs > endMs) break;
+    const mayHaveBegun = result.tag === undefined ? mayBeInRun : result.tag.firstZxid <= zxid;
+    if (mayHaveBegun && hasDeletion(result)) throughZxid = result.zxid;
   }
   if (throughZxid === zxid) return null;
-  const all = revisions(search, { ...before, throughZxid });
-  return earliestFoldAcross(foldDeletions(withoutData(all, () => true)), zxid);
-}
-
-/**
- * Returns a log that begins further than `distanceMs` from a time: the first, unless a clock has
- * jumped. It only bounds a search, which goes by zxids.
- */
-async function firstLogBeyond(
-  logs: readonly SourceLog[],
-  timeMs: number,
-  distanceMs: number,
-): Promise<SourceLog | undefined> {
-  let [low, high] = [0, logs.length];
-  while (low < high) {
-    const middle = (low + high) >>> 1;
-    const first = await firstStamp(logs.slice(middle, middle + 1));
-    if (first !== null && Math.abs(first.timeMs - timeMs) > distanceMs) high = middle;
-    else low = middle + 1;
+  const all = withoutData(revisions(search, { paths, throughZxid, newestFirst: true }), () => true);
+  const endsBefore = ({ transaction }: Revision) => transaction.zxid <= zxid;
+  const folds = await foldsAcross(foldChanges(all, { isListed, endsBefore }), zxid);
+  for (const fold of folds) {
+    const before = { ...changeIdOf(fold), lastZxid: zxid, path: foldRoot(fold) };
+    if (fold.tag || !(await deletesOnlyEphemerals(source, search, before))) return fold;
   }
-  return logs[low];
+  return null;
 }
 
-/** Whether a deletion is among the newest changes, as far back as a fold can reach. */
-async function endsWithDeletion(results: AsyncIterable<Transaction | Gap>): Promise<boolean> {
-  let count = 0;
+/** Whether there is a deletion without a pause before `next`. @param results newest first */
+async function endsWithDeletion(
+  results: AsyncIterable<Transaction | Gap>,
+  next: Stamp,
+): Promise<boolean> {
   for await (const result of results) {
-    if (isGap(result)) break;
-    if (result.changes.some(({ type }) => type === 'delete')) return true;
-    count += result.changes.length;
-    if (count > archiveLimits.foldBacklogMax) break;
+    if (isGap(result) || isPause(result, next)) break;
+    if (hasDeletion(result)) return true;
   }
   return false;
 }
 
-/**
- * Of the folds that have begun at `zxid` and end after it, returns the one that begins first.
- *
- * @param results newest first
- */
-export async function earliestFoldAcross(
-  results: AsyncIterable<Revision | Fold | Gap>,
-  zxid: number,
-): Promise<Fold | null> {
-  let earliest: Fold | null = null;
-  let beforeZxid = zxid + 1;
-  for await (const result of results) {
-    if (isGap(result) || result.transaction.zxid <= zxid) break;
-    if (!('first' in result) || result.first.zxid >= beforeZxid) continue;
-    earliest = result;
-    beforeZxid = result.first.zxid;
-  }
-  return earliest;
+function hasDeletion({ changes }: Transaction): boolean {
+  return changes.some(({ type }) => type === 'delete');
 }
 
-/** Bounds the search in a quiet subtree. For a longer deletion, the next plan warns again. */
-const lookBackMs = 3_600_000;
+/** Returns the folds that have begun at `zxid`, those that begin first at the front. */
+async function foldsAcross(rows: AsyncIterable<Revision | Gap>, zxid: number): Promise<Fold[]> {
+  const folds: Fold[] = [];
+  for await (const row of rows) if (isFold(row) && row.first.zxid <= zxid) folds.push(row);
+  return folds.sort((a, b) => a.first.zxid - b.first.zxid);
+}

@@ -3,7 +3,7 @@ import { assert, asZxid, epochOf, makeZxid, type Zxid } from '@meerkat/protocol'
 import { ArchiveError } from '../base/archive-error.ts';
 import { beginPhase } from '../base/phases.ts';
 import type { Point, Stamp } from '../base/point.ts';
-import type { Fold } from '../history/fold-deletions.ts';
+import type { Fold } from '../history/fold.ts';
 import { findSplitDeletion } from '../history/split-deletion.ts';
 import type { Source } from '../source/source.ts';
 import type { RangeGap } from '../store/line.ts';

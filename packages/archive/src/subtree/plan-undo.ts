@@ -14,6 +14,7 @@ import {
 import { ArchiveError } from '../base/archive-error.ts';
 import { archiveLimits } from '../base/limits.ts';
 import { decodeTransaction, type Transaction } from '../base/transaction.ts';
+import { isOfChange, type UndoRequest } from '../base/undo-request.ts';
 import type { PastZnode } from '../base/znode.ts';
 import { requireElections } from '../source/elections.ts';
 import { readRecords, replayRecords, type ZxidRange } from '../source/read-records.ts';
@@ -23,16 +24,6 @@ import type { Source } from '../source/source.ts';
 import { subtreeAt } from '../source/subtree.ts';
 import { revertKeys } from '../values/revert-keys.ts';
 import { LaterChanges, withoutAclVersions } from './later-changes.ts';
-
-/** The transactions to take back: a range that includes both ends. */
-export interface UndoRequest {
-  readonly firstZxid: Zxid;
-  readonly lastZxid: Zxid;
-  /** Only the changes in this subtree. Default: all but those of the rules and the record. */
-  readonly path?: string;
-  /** Only the transactions of this session, in hexadecimal. Default: all. */
-  readonly session?: string;
-}
 
 /**
  * Plans the edits that take transactions back. Each znode goes directly from its state after them
@@ -147,9 +138,9 @@ async function changedPaths(
   );
 }
 
-function selectedPaths({ session, changes }: Transaction, request: UndoRequest): string[] {
-  if (request.session !== undefined && request.session !== session) return [];
-  return changes
+function selectedPaths(transaction: Transaction, request: UndoRequest): string[] {
+  if (!isOfChange(request, transaction)) return [];
+  return transaction.changes
     .map(({ path }) => path)
     .filter(
       (path) =>

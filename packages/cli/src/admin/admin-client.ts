@@ -203,10 +203,12 @@ export class AdminError extends Error {
   readonly code: string;
   readonly hint: string;
   readonly written: ErrorBody['written'];
+  readonly readings: ErrorBody['readings'];
 
-  constructor({ code, message, hint, written }: ErrorBody, cause?: unknown) {
+  constructor({ code, message, hint, written, readings }: ErrorBody, cause?: unknown) {
     super(message, { cause });
     this.written = written;
+    this.readings = readings;
     this.code = code;
     this.hint = hint;
   }

@@ -1,4 +1,5 @@
 import {
+  type ChangeTag,
   ErrorCode,
   type Expectation,
   JuteError,
@@ -7,6 +8,7 @@ import {
   OpCode,
   raiseType,
   reportedCode,
+  writeChangeTag,
   writeExpectations,
   writeRaiseHeader,
 } from '@meerkat/protocol';
@@ -44,6 +46,7 @@ import {
 
 /** One write of a transaction. By default the version is not checked. */
 export type MultiOperation = WithExpectation &
+  WithTag &
   (
     | {
         readonly op: 'create';
@@ -82,6 +85,12 @@ export interface WithExpectation {
   readonly expect?: Expectation | undefined;
 }
 
+/** Makes the transaction of a write a part of one change by Meerkat's own tools. */
+interface WithTag {
+  /** Counts in the first operation. Only a leader that runs Meerkat logs it. */
+  readonly tag?: ChangeTag | undefined;
+}
+
 /** The result of one write of a transaction. */
 export type MultiResult =
   | { readonly op: 'create'; readonly path: string; readonly stat: Stat | null }
@@ -118,6 +127,7 @@ export const multi: Operation<MultiBody<MultiOperation>, MultiResult[]> = {
       writer,
       operations.map(({ expect }) => expect),
     );
+    if (operations[0]?.tag) writeChangeTag(writer, operations[0].tag);
   },
   decode(reader, { body }) {
     return decodeWrites(reader, body.operations, body.chroot);
@@ -145,8 +155,19 @@ export const multiRead: Operation<MultiBody<MultiReadOperation>, MultiReadResult
 const readOpcodes = { getData: OpCode.getData, getChildren: OpCode.getChildren } as const;
 
 const multiReadKeys = ['op', 'path'];
-const writeKeys = ['op', 'path', 'data', 'version', 'expect', 'raiseTo'];
-const createKeys = ['op', 'path', 'data', 'mode', 'acl', 'ttlMs', 'withStat', 'expect', 'raiseTo'];
+const writeKeys = ['op', 'path', 'data', 'version', 'expect', 'tag', 'raiseTo'];
+const createKeys = [
+  'op',
+  'path',
+  'data',
+  'mode',
+  'acl',
+  'ttlMs',
+  'withStat',
+  'expect',
+  'tag',
+  'raiseTo',
+];
 const ofCreatesInMulti = lacking({ protection: 'a call of create' }, ofCreates);
 
 function validateWrite(operation: MultiOperation, defaultAcl: Acl): void {

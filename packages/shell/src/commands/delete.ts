@@ -59,7 +59,7 @@ export const deleteAllCommand: ShellCommand = {
 export async function deleteSubtree(
   parsed: ParsedCommandLine,
   context: CommandContext,
-  written: Written = new Written(),
+  written: Written = new Written('delete'),
   count?: () => Promise<number | undefined>,
 ): Promise<CodedError | null> {
   const batchSize = parseWhole(parsed.options.get('b') ?? '1000');

@@ -29,7 +29,7 @@ export class SeriesCommand extends Command {
       session: null,
       readZxids: [],
       preview: null,
-      written: new Written(),
+      written: new Written(job.command === 'deleteall' ? 'delete' : job.command),
       end: null,
       error: null,
     };

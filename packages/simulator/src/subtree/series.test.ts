@@ -33,7 +33,7 @@ async function write(tree: LiveTree, series: Series, afterCheck?: () => Promise<
   const { preview, apply } = await checkSeries(tree, series, false);
   assert.deepEqual(preview.conflicts, []);
   await afterCheck?.();
-  const written = new Written();
+  const written = new Written('copy');
   await apply(written);
   return written;
 }

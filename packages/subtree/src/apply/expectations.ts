@@ -1,4 +1,4 @@
-import { type Expectation, parentOf, type Zxid } from '@meerkat/protocol';
+import { type Expectation, PathMap, parentOf, type Zxid } from '@meerkat/protocol';
 import type { Part } from '../check/parts.ts';
 import type { EditPlan } from '../plan/edit-plan.ts';
 import type { ReadableTree, Write } from '../tree/live-tree.ts';
@@ -8,7 +8,7 @@ import { Present } from '../tree/present.ts';
 export class Expectations {
   readonly #present: EditPlan['present'];
   /** The znodes that the parts so far have changed. */
-  readonly #written = new Map<string, Expectation>();
+  readonly #written = new PathMap<Expectation>();
 
   constructor({ present }: EditPlan) {
     this.#present = present;

@@ -10,7 +10,8 @@ import { type Journal, rollBackJournal } from './journal.ts';
 import { planResume, planRollBack } from './plan-rest.ts';
 import { findProgressPlace, type ProgressPlace, removeProgressZnode } from './progress-znode.ts';
 import { recordingSender } from './record-parts.ts';
-import { RefusedPartError, Written, writeParts } from './write-parts.ts';
+import { RefusedPartError, writeParts } from './write-parts.ts';
+import { Written } from './written.ts';
 
 /** One run of `undo subtree` or `undo`, and its surroundings. */
 export interface PlanRun {
@@ -23,6 +24,7 @@ export interface PlanRun {
     readonly apply?: boolean;
     readonly rollBack?: boolean;
     readonly raise: boolean;
+    readonly message?: string | undefined;
   };
   readonly folder: JournalFolder;
   /** Returns the command that lists the changes of a znode, for advice. */
@@ -50,6 +52,8 @@ export interface RunResult {
   readonly plan: CheckedPlan;
   /** The transactions that it has written. */
   readonly zxids: readonly Zxid[];
+  /** Absent after a dry run. */
+  readonly written?: Written;
 }
 
 /**
@@ -72,7 +76,7 @@ export async function beginRun(run: PlanRun, unchecked: EditPlan): Promise<RunRe
   const journal = hasParts ? folder.beginJournal(plan) : undefined;
   const session = await run.beginWriting();
   journal?.save({ ...journal.progress, session, place });
-  const written = new Written();
+  const written = new Written('undo', options.message);
   try {
     await (journal
       ? writeRecorded(tree, plan, written, journal, place)
@@ -87,7 +91,7 @@ export async function beginRun(run: PlanRun, unchecked: EditPlan): Promise<RunRe
     advise(journal ? `${writtenText(plan, written)} ${continueAdvice}` : single)(error);
   }
   folder.remove();
-  return { plan, zxids: written.zxids };
+  return { plan, zxids: written.zxids, written };
 }
 
 /**
@@ -104,13 +108,13 @@ export async function finishRun(run: PlanRun, journal: Journal): Promise<RunResu
   run.show(plan);
   if (!options.apply) return { plan, zxids: [] };
   journal.save({ ...rest.progress, session: await run.beginWriting(), place });
-  const written = new Written();
+  const written = new Written('undo', options.message);
   const recorded = options.rollBack ? rollBackJournal(journal) : journal;
   await writeRecorded(tree, plan, written, recorded, place).catch((error: unknown) =>
     advise(`${writtenText(plan, written)} ${againAdvice}`)(error),
   );
   folder.remove();
-  return { plan, zxids: written.zxids };
+  return { plan, zxids: written.zxids, written };
 }
 
 /** Says how far a run has come. */

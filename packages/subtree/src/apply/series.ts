@@ -2,6 +2,7 @@
  * A deletion, a copy or an import of any size is a series of plans, of which the memory has only
  * one. All of them are checked first. A long series is then planned again while it is written.
  */
+
 import { subtreeLimits } from '../base/limits.ts';
 import { observePhase } from '../base/phases.ts';
 import { PlanError } from '../base/plan-error.ts';
@@ -11,7 +12,8 @@ import { Preview } from '../check/preview.ts';
 import type { EditPlan } from '../plan/edit-plan.ts';
 import type { LiveTree, ReadableTree } from '../tree/live-tree.ts';
 import { memoryOf } from '../tree/present.ts';
-import { type Written, writeParts } from './write-parts.ts';
+import { writeParts } from './write-parts.ts';
+import type { Written } from './written.ts';
 
 /** A change of a subtree. */
 export interface Series<Tree extends ReadableTree = LiveTree> {

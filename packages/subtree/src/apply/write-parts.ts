@@ -1,4 +1,4 @@
-import { ErrorCode, errorName, parentOf, type Zxid } from '@meerkat/protocol';
+import { ErrorCode, errorName, PathSet, parentOf } from '@meerkat/protocol';
 import { observePhase } from '../base/phases.ts';
 import { PlanError } from '../base/plan-error.ts';
 import type { ScheduledPlan } from '../check/check-plan.ts';
@@ -6,14 +6,7 @@ import type { Part } from '../check/parts.ts';
 import type { LiveTree, Refusal, Write } from '../tree/live-tree.ts';
 import { Present } from '../tree/present.ts';
 import { Expectations, findUnexpected } from './expectations.ts';
-
-/** What a run has written so far. */
-export class Written {
-  readonly zxids: Zxid[] = [];
-  editCount = 0;
-  /** Whether a further part was sent, and may be written too. */
-  isUnanswered = false;
-}
+import type { Written } from './written.ts';
 
 /** Sends the writes of a part. */
 export type PartSender = (writes: readonly Write[], part: Part) => ReturnType<LiveTree['write']>;
@@ -41,11 +34,8 @@ export async function writeParts(
     if (index !== -1) throw new RefusedPartError({ code: ErrorCode.badVersion, index }, writes);
     let goneCount = 0;
     while (writes.length > 0) {
-      written.isUnanswered = true;
-      const outcome = await send(writes, part);
-      written.isUnanswered = false;
+      const outcome = await written.send(tree, writes, (tagged) => send(tagged, part));
       if ('zxid' in outcome) {
-        written.zxids.push(outcome.zxid);
         expectations.onWritten(writes, outcome.zxid);
         break;
       }
@@ -100,7 +90,9 @@ async function withoutGone(
     .map(({ path }) => path);
   const present = await Present.synced({ ...tree, observer: undefined });
   const unreadable = await present.tryToRead(paths, false);
-  const gone = new Set(paths.filter((path) => !present.znodes.has(path) && !unreadable.has(path)));
+  const gone = new PathSet(
+    paths.filter((path) => !present.znodes.has(path) && !unreadable.has(path)),
+  );
   return writes.filter(({ op, path }) => op !== 'delete' || !gone.has(path));
 }
 

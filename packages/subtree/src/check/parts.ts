@@ -1,4 +1,4 @@
-import { type Acl, expectationSizes, utf8Bytes } from '@meerkat/protocol';
+import { type Acl, changeTagBytes, expectationSizes, utf8Bytes } from '@meerkat/protocol';
 import type { Edit } from '../plan/edit.ts';
 import type { Write } from '../tree/live-tree.ts';
 
@@ -45,6 +45,7 @@ export function writesBytes(writes: readonly Write[], chroot = ''): number {
   for (const write of writes) {
     bytes += operationBytes + utf8Bytes(chroot) + utf8Bytes(write.path);
     if ('data' in write) bytes += 4 + raiseBytes + (write.data?.length ?? 0);
+    if (write.tag) bytes += changeTagBytes(write.tag);
     if ('acl' in write) bytes += aclBytes(write.acl);
     if (write.op === 'create' && write.ttlMs !== null) bytes += 8;
   }

@@ -36,6 +36,7 @@ export function clientLiveTree(
       );
     },
     children: (path, after) => heads.children(path, after),
+    lastZxid: () => asZxid(Number(client.lastZxid)),
     async write(writes) {
       try {
         await send(client, writes);
@@ -98,9 +99,17 @@ function send(client: TreeClient, writes: readonly Write[]): Promise<unknown> {
 }
 
 function createOf(write: Extract<Write, { op: 'create' }>): MultiOperation {
-  const { path, data, kind, ttlMs, raiseTo, expect } = write;
+  const { path, data, kind, ttlMs, raiseTo, expect, tag } = write;
   const mode = kind === 'ttl' ? 'persistentWithTtl' : kind;
-  const create = { op: 'create', path, data, mode, acl: clientAcl(write.acl), expect } as const;
+  const create = {
+    op: 'create',
+    path,
+    data,
+    mode,
+    acl: clientAcl(write.acl),
+    expect,
+    tag,
+  } as const;
   if (ttlMs === null && raiseTo === undefined) return create;
   return { ...create, ...(ttlMs !== null && { ttlMs }), ...(raiseTo !== undefined && { raiseTo }) };
 }

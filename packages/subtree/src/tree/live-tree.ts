@@ -6,7 +6,7 @@ import {
   type WalkBounds,
   walkTree,
 } from '@meerkat/client/walk';
-import type { Acl, ErrorCode, Expectation, Zxid } from '@meerkat/protocol';
+import type { Acl, ChangeTag, ErrorCode, Expectation, Zxid } from '@meerkat/protocol';
 import type { PhaseObserver } from '../base/phases.ts';
 
 /** The tree of a running ensemble, with the rights of one user. */
@@ -30,6 +30,8 @@ export interface ReadableTree {
 export interface LiveTree extends ReadableTree {
   /** The servers' `jute.maxbuffer`. */
   readonly requestBytesMax: number;
+  /** Returns the last zxid that the session has seen. Absent in another thread. */
+  readonly lastZxid?: () => Zxid;
   /** Runs one transaction. A `setAcl` must be its only write, because a multi cannot have one. */
   readonly write: (writes: readonly Write[]) => Promise<{ readonly zxid: Zxid } | Refusal>;
 }
@@ -73,7 +75,12 @@ export interface LiveZnode extends Numbers {
 }
 
 /** An operation of the protocol. `raiseTo` makes it a `raise`. */
-export type Write = { readonly path: string; readonly expect?: Expectation | undefined } & (
+export type Write = {
+  readonly path: string;
+  readonly expect?: Expectation | undefined;
+  /** Only in the first write of a transaction; see `Written.send`. */
+  readonly tag?: ChangeTag | undefined;
+} & (
   | ({ readonly op: 'create'; readonly raiseTo?: number } & Content)
   | {
       readonly op: 'setData';

@@ -27,7 +27,7 @@ export function historyCommand(): Command {
     .description('List the changes of a znode with their authors; show its past data')
     .usage('[options] <path> | <command> [options] <path>')
     .option('--only <type,...>', `only these changes: ${changeTypes.join(', ')}`, typesArgument)
-    .option('--no-fold', 'list each znode of a recursive delete')
+    .option('--no-fold', 'list each znode of a copy, an undo or a recursive delete')
     .action(pastAction(async () => (await import('./print-changes.ts')).printHistory));
 }
 

@@ -1,8 +1,9 @@
 import {
   ArchiveError,
+  allRows,
+  type ChangeFilter,
   countDeletions,
   earlierLineHint,
-  foldDeletions,
   type Gap,
   historyQuery,
   isGap,
@@ -33,7 +34,6 @@ import {
 } from '../../past/history/change-lines.ts';
 import { dataDiff } from '../../past/history/data-diff.ts';
 import { pointText } from '../../past/points.ts';
-import { DeletionNote } from './deletion-note.ts';
 import { fromPast, type Past, type PastOptions } from './open-past.ts';
 
 /** Runs `meerkat history`. */
@@ -47,19 +47,22 @@ export async function printHistory(path: string, options: ChangesOptions): Promi
     async (past) => {
       const query = { ...(await historyQuery(past.source, path, options)), newestFirst: true };
       const compared = options.only?.includes('set') === false ? [] : (['set'] as const);
-      const all = revisions(past.search, query, compared);
-      const fold = options.recursive ? foldDeletions : countDeletions;
-      const results = isFolded(options) ? fold(all, past.search, query) : all;
+      const read = (zxid: number) =>
+        revisions(
+          past.search,
+          { ...query, throughZxid: Math.min(zxid, query.throughZxid) },
+          compared,
+        );
+      if (isFolded(options) && options.recursive) {
+        const rows = allRows(read, (revision) => isSelected(revision, options));
+        return { changes: described(past, rows, { full: options.full }), origin: past.source };
+      }
+      const all = read(Infinity);
+      const results = isFolded(options) ? countDeletions(all, past.search, query) : all;
       return { changes: described(past, results, options), origin: past.source };
     },
   );
-  const note = new DeletionNote();
-  await print({ changes, origin }, options, (change) => {
-    if (options.recursive && 'first' in change) note.add(change);
-    return [historyLine(change, options.full)];
-  });
-  const text = note.text(path, options.asksMembers ? undefined : options.source);
-  if (text !== undefined) printNote(text);
+  await print({ changes, origin }, options, (change) => [historyLine(change, options.full)]);
 }
 
 /** Runs `meerkat history diff`. */
@@ -95,7 +98,7 @@ function isFolded({ fold, json }: ChangesOptions): boolean {
 async function* described(
   { source, authors }: Past,
   results: AsyncIterable<Revision | Gap>,
-  options: ChangesOptions,
+  options: ChangeFilter & { readonly full?: boolean | undefined },
 ): Changes {
   for await (const result of results) {
     if (isGap(result)) {

@@ -1,6 +1,6 @@
 import { type UndoBody, UndoReport } from '@meerkat/api';
-import { ArchiveError, zxidRangeText } from '@meerkat/archive';
-import { formatZxid, parentOf } from '@meerkat/protocol';
+import { ArchiveError, isFold, type UndoRequest } from '@meerkat/archive';
+import { formatChangeId, formatZxid, parentOf } from '@meerkat/protocol';
 import { planAgainAdvice, raiseAdvice, refuse } from '@meerkat/subtree';
 import { type AdminClient, AdminError } from '../../admin/admin-client.ts';
 import { postJob } from '../../admin/post-job.ts';
@@ -12,10 +12,11 @@ import { askHistory } from '../../past/history/ask-history.ts';
 import { historyLine } from '../../past/history/change-lines.ts';
 import { ownSourceAfter } from '../../past/own-files.ts';
 import { PastMembers, zxidOf } from '../../past/past-client.ts';
+import { readingsText } from '../../past/readings.ts';
 import { PlanFolder } from '../../past/subtree/plan-folder.ts';
 import { conflictLines, printPlan, printResult } from '../../past/subtree/plan-output.ts';
 import { refuseChroot } from '../../past/subtree/run-plan.ts';
-import { subjectText } from '../../past/subtree/run-subtree.ts';
+import { requestOf, subjectText } from '../../past/subtree/run-subtree.ts';
 import type { UndoOptions, UndoSubject } from '../../past/subtree/subtree-options.ts';
 
 /** The options of `meerkat undo` without a source. Only those that were typed name addresses. */
@@ -37,6 +38,10 @@ export async function askUndo(
   try {
     planned = await previewOf(options, { ...selectionOf(subject, options), ...flags });
   } catch (error) {
+    if (error instanceof AdminError && error.readings !== undefined)
+      throw new ArchiveError(
+        `${error.message}\n${readingsText(error.readings, { url: options.url })}`,
+      );
     // With a client file, the undo may be written to another member, and these files may be old.
     if (source !== undefined && (source.rank !== 'found' || source.file)) throw error;
     return ownSourceAfter(error, options);
@@ -54,12 +59,11 @@ export async function askUndo(
   }
   const output = { ...options, server: client.url };
   const plan = { ...preview.plan, skipped: [] };
-  const [firstZxid, lastZxid] = [zxidOf(selection.from), zxidOf(selection.to)];
   // Without an address, `history` would read the store of the variable, which lags behind.
   const needsUrl =
     process.env.MEERKAT_STORE && !(options.server ?? options.clientConfiguration ?? options.folder);
   const place = { url: options.url ?? (needsUrl ? client.url : undefined) };
-  const undone = { ...selection, subject, firstZxid, lastZxid, place };
+  const undone = { ...requestIn(selection), subject, place };
   printPlan(plan, output, { splitDeletion: splitOf(preview), undone });
   if (!options.apply) {
     const hashes = new Map([['/', digest]]);
@@ -68,18 +72,27 @@ export async function askUndo(
   }
   folder.remove();
   if (plan.parts === 0) return undefined;
-  const { written, writer } = await write(client, { ...selection, ...flags, digest });
-  const [from = '', to = from] = [written[0], written.at(-1)];
-  // Other sessions may have written between the parts.
-  const back = { from, to, ...(written.length > 1 && { session: writer }) };
-  printResult(plan, written.map(zxidOf), output, undoCommandLine(back));
+  const body = {
+    ...selection,
+    ...flags,
+    digest,
+    ...(options.message && { message: options.message }),
+  };
+  const { written, change } = await write(client, body);
+  printResult(plan, written.map(zxidOf), output, change ? commandLine(['undo', change]) : null);
   return undefined;
 }
 
-function selectionOf(subject: UndoSubject, { path, session }: AskedUndoOptions): UndoBody {
+function selectionOf(subject: UndoSubject, options: AskedUndoOptions): UndoBody {
   if (typeof subject === 'string') return { path: subject };
-  const [from, to] = [formatZxid(subject[0]), formatZxid(subject[1])];
-  return { from, to, ...(path && { path }), ...(session && { session }) };
+  const { firstZxid, lastZxid, path, sessions } = requestOf(subject, options);
+  const [from, to] = [formatZxid(firstZxid), formatZxid(lastZxid)];
+  return { from, to, ...(path && { path }), ...(sessions && { session: sessions.join() }) };
+}
+
+/** The inverse of `selectionOf`. */
+function requestIn({ from, to, path, session }: UndoReport['selection']): UndoRequest {
+  return { firstZxid: zxidOf(from), lastZxid: zxidOf(to), path, sessions: session?.split(',') };
 }
 
 interface Planned {
@@ -119,12 +132,12 @@ async function printChange(
   path: string,
   selection: UndoReport['selection'],
 ): Promise<void> {
-  const { session } = selection;
+  const session = selection.session?.split(',').at(-1);
   const pointOf = (text: string) => ({ kind: 'zxid', zxid: zxidOf(text) }) as const;
   const [from, to] = [pointOf(selection.from), pointOf(selection.to)];
   const filter = { from, to, ...(session && { session }), recursive: true, fold: true };
   for await (const change of await askHistory(members, path, filter)) {
-    if ('change' in change && change.change.path === path)
+    if ('change' in change && (isFold(change) || change.change.path === path))
       return printLine(`undo:  ${historyLine(change)}`);
   }
 }
@@ -134,9 +147,7 @@ async function write(
   body: UndoBody & UndoReport['selection'],
 ): Promise<UndoReport> {
   try {
-    const report = await postJob(client, '/undo', UndoReport, { ...body, apply: true });
-    refuse(conflictLines(report.conflicts), planAgainAdvice);
-    return report;
+    return await postJob(client, '/undo', UndoReport, { ...body, apply: true });
   } catch (error) {
     if (!(error instanceof AdminError) || !(error.written || error.code === 'OPERATIONTIMEOUT'))
       throw error;
@@ -162,9 +173,7 @@ function conflictAdvice({ conflicts: [first] }: UndoReport): string {
 }
 
 function undoCommandLine(selection: UndoReport['selection']): string {
-  const { from, to, path, session } = selection;
-  const words = ['undo', zxidRangeText(zxidOf(from), zxidOf(to))];
-  return commandLine(words, { path, session });
+  return commandLine(['undo', formatChangeId(requestIn(selection))], { path: selection.path });
 }
 
 function splitOf({ splitDeletion: split }: UndoReport) {

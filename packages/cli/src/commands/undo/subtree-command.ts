@@ -1,4 +1,5 @@
-import { Command, Option } from 'commander';
+import { changeMessageLengthMax } from '@meerkat/protocol';
+import { Command, InvalidArgumentError, Option } from 'commander';
 import { wholeNumber, znodePath } from '../../base/argument-parsers.ts';
 import {
   pointHelp,
@@ -64,6 +65,7 @@ function subtreeOptions(): Option[] {
 /** Returns the options of `meerkat undo` and `undo subtree`. */
 export function writingOptions(): Option[] {
   return [
+    new Option('-m, --message <text>', 'a message for the history').argParser(changeMessage),
     new Option('--resume', 'continue an interrupted run'),
     new Option('--roll-back', 'take an interrupted run back').conflicts('resume'),
     new Option('--no-raise', 'let versions and sequence counters start again'),
@@ -72,4 +74,9 @@ export function writingOptions(): Option[] {
       .default(defaultMaxBuffer),
     new Option('--journal <folder>', 'for plans and journals (default: ~/.local/state/meerkat)'),
   ];
+}
+
+function changeMessage(text: string): string {
+  if (text.length <= changeMessageLengthMax) return text;
+  throw new InvalidArgumentError(`Expected at most ${changeMessageLengthMax} characters.`);
 }

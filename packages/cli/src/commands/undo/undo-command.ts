@@ -1,4 +1,4 @@
-import type { Zxid } from '@meerkat/protocol';
+import { parseChangeId } from '@meerkat/protocol';
 import { Command, InvalidArgumentError } from 'commander';
 import { sessionId, znodePath } from '../../base/argument-parsers.ts';
 import {
@@ -6,7 +6,6 @@ import {
   sourceOption,
   unverifiedOption,
   withApplyOptions,
-  zxidArgument,
 } from '../../base/arguments.ts';
 import { withOneFailureCode } from '../../base/exit-codes.ts';
 import { runOperation } from '../../base/run-operation.ts';
@@ -18,6 +17,7 @@ import { subtreeCommand, writingOptions } from './subtree-command.ts';
 
 const help = `
 A path stands for the latest deletion or change of that znode; a recursive delete is one change.
+A change is zxid[..zxid][@session]. A range without a session has the writes of all clients.
 Without --source, a member plans and writes the undo, for a superuser.
 
 Examples:
@@ -30,16 +30,18 @@ Examples:
 export function undoCommand(): Command {
   const command = withTargetOptions(withOneFailureCode(new Command('undo')))
     .description('Take a deletion or other changes back in a running ensemble')
-    .usage('[options] <path|zxid[..zxid]> | subtree [options] <path>')
-    .argument('<path|zxid[..zxid]>', 'a znode, or transactions from meerkat history', undoSubject)
+    .usage('[options] <path|change> | subtree [options] <path>')
+    .argument('<path|change>', 'a znode, or a change from meerkat history', undoSubject)
     .addOption(sourceOption())
-    .option('--path <path>', 'with zxids: only the changes in this subtree', znodePath)
+    .option('--path <path>', 'with a change: only its part in this subtree', znodePath)
     .option('--session <id>', 'with zxids: only the transactions of this session', sessionId)
     .addOption(unverifiedOption())
     .addHelpText('after', help)
     .action((subject: UndoSubject, options: UndoOptions) => {
       if (typeof subject === 'string' && (options.path ?? options.session) !== undefined)
         command.error('error: --path and --session limit zxids, and cannot be used with a path');
+      if (typeof subject !== 'string' && subject.sessions && options.session !== undefined)
+        command.error('error: the change names its sessions after @, so leave --session out');
       if (options.url !== undefined && (options.resume || options.rollBack))
         command.error("error: option '--url' cannot be used with --resume or --roll-back");
       // A store lags behind, so the latest change of a path in it may not be the latest one.
@@ -77,11 +79,11 @@ function withSource(text: string, path: string, { source }: UndoOptions): string
 
 function undoSubject(text: string): UndoSubject {
   if (text.startsWith('/')) return znodePath(text);
-  if (!/^0x/i.test(text))
-    throw new InvalidArgumentError(
-      'Expected a path that starts with /, or a zxid as in 0x5000a1f14.',
-    );
-  const [first, last = first, ...rest] = text.split('..').map(zxidArgument) as [Zxid, ...Zxid[]];
-  if (rest.length === 0 && first > 0 && first <= last) return [first, last];
-  throw new InvalidArgumentError('Expected a zxid above 0, or the first and the last: 0x5a..0x7f.');
+  const id = parseChangeId(text);
+  if (id !== null) return id;
+  throw new InvalidArgumentError(
+    /^0x/i.test(text)
+      ? 'Expected a zxid above 0, the first and the last as in 0x5a..0x7f, or a change as in 0x5a..0x7f@0x1000a2f.'
+      : 'Expected a path that starts with /, or a zxid as in 0x5000a1f14.',
+  );
 }

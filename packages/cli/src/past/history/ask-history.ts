@@ -2,7 +2,7 @@ import { apiLimits, type Revision as Listed, RevisionsPage } from '@meerkat/api'
 import { decodeData } from '@meerkat/api/transfer';
 import { type Change, type ChangeFilter, isGap, type Point, type Value } from '@meerkat/archive';
 import { parsePerms } from '@meerkat/client';
-import { asZxid, formatZxid, OpCode } from '@meerkat/protocol';
+import { asZxid, formatZxid, OpCode, parseChangeId } from '@meerkat/protocol';
 import { type AdminClient, AdminError, type Query } from '../../admin/admin-client.ts';
 import { noAnswer } from '../../admin/members.ts';
 import { completeCommands } from '../../base/command-line.ts';
@@ -135,8 +135,9 @@ function described(listed: Listed, isFull: boolean | undefined): DescribedChange
   const { session, address, users, folded } = listed;
   const stamp = { zxid: zxidOf(listed.zxid), timeMs: listed.time };
   const type = listed.sessionEnded ? OpCode.closeSession : OpCode.multi;
+  const tag = listed.tag && { ...listed.tag, firstZxid: zxidOf(listed.tag.from) };
   const revision = {
-    transaction: { ...stamp, session, type, cxid: 0 },
+    transaction: { ...stamp, session, type, cxid: 0, ...(tag && { tag }) },
     change: changeOf(listed),
     before: listed.before && decodeData(listed.before),
   };
@@ -144,9 +145,10 @@ function described(listed: Listed, isFull: boolean | undefined): DescribedChange
   return {
     ...revision,
     ...(folded && {
-      descendants: folded.descendants,
+      effects: folded.effects,
       first: { zxid: zxidOf(folded.from), timeMs: folded.time },
-      parent: folded.withRoot ? null : folded.path,
+      sessions: [...(parseChangeId(folded.change)?.sessions ?? [session])],
+      tag,
     }),
     authorship: { ...stampJson(stamp), session, author, leader: null },
     diff: dataDiff(revision, isFull),

@@ -1,7 +1,23 @@
 import { counted } from '@meerkat/api/text';
-import type { Change, Fold, Gap, Revision } from '@meerkat/archive';
+import {
+  type Change,
+  changeIdOf,
+  type Effect,
+  type Fold,
+  type Gap,
+  hasSeveral,
+  isFold,
+  type Revision,
+} from '@meerkat/archive';
 import { maskedEntry } from '@meerkat/engine';
-import { type Acl, formatAcl, formatZxid, OpCode } from '@meerkat/protocol';
+import {
+  type Acl,
+  type ChangeTag,
+  formatAcl,
+  formatChangeId,
+  formatZxid,
+  OpCode,
+} from '@meerkat/protocol';
 import { cliLimits } from '../../base/limits.ts';
 import { timeText } from '../../base/time-text.ts';
 import { type Authorship, authorText, fullAuthorText } from './authorship.ts';
@@ -21,15 +37,17 @@ export interface ExplainedGap extends Gap {
 /** Returns the line of `meerkat history`. */
 export function historyLine(described: DescribedChange, isFull = false): string {
   const { transaction, change, authorship } = described;
-  const first = 'first' in described ? described.first : transaction;
-  const zxids = [...new Set([first.zxid, transaction.zxid])].map(formatZxid).join('..');
+  const fold = hasSeveral(described) ? described : null;
+  const what = fold?.effects.map(effectText).join(', ') ?? `${verbOf(change)} ${change.path}`;
+  const tag = isFold(described) ? described.tag : transaction.tag;
   const cause = transaction.type === OpCode.closeSession ? ' at the end of its session' : '';
-  const details = detailsOf(described).join('; ');
+  const details = fold === null ? detailsOf(described).join('; ') : '';
   const isCut = !isFull && details.length > cliLimits.historyDetailsLengthMax;
   return [
-    timeText(first.timeMs),
-    zxids,
-    `${verbOf(change)} ${'first' in described ? foldText(described) : change.path}${cause}`,
+    timeText((fold?.first ?? transaction).timeMs),
+    fold === null ? formatZxid(transaction.zxid) : formatChangeId(changeIdOf(fold)),
+    `${what}${cause}`,
+    ...(tag === undefined ? [] : tagText(tag)),
     `by ${fullAuthorText(authorship)}`,
     isCut ? `${details.slice(0, cliLimits.historyDetailsLengthMax)}…` : details,
   ]
@@ -53,6 +71,7 @@ export function diffLines(described: DescribedChange, withPath = false): string[
 /** Returns the object of `--json`. */
 export function changeJson({ transaction, change, authorship, diff }: DescribedChange): object {
   const { type, path, version } = change;
+  const { tag } = transaction;
   return {
     ...authorship,
     type,
@@ -62,6 +81,7 @@ export function changeJson({ transaction, change, authorship, diff }: DescribedC
     ...('kind' in change && { kind: change.kind }),
     ...('acl' in change && { acl: aclTexts(change.acl) }),
     ...('data' in change && { size: change.data?.length ?? 0 }),
+    ...(tag && { tag: { kind: tag.kind, message: tag.message, from: formatZxid(tag.firstZxid) } }),
     diff,
   };
 }
@@ -71,10 +91,16 @@ export function aclTexts(acl: readonly Acl[]): string[] {
   return acl.map(maskedEntry).map(formatAcl);
 }
 
-function foldText({ change, parent, descendants }: Fold): string {
-  if (parent !== null) return `${counted(descendants, 'znode')} below ${parent}`;
-  const below = descendants > 0 ? ` and ${descendants.toLocaleString('en')} below it` : '';
-  return change.path + below;
+function effectText({ type, path, withRoot, count }: Effect): string {
+  if (!withRoot) return `${verbs[type]} ${counted(count, 'znode')} below ${path}`;
+  const below = count > 1 ? ` and ${(count - 1).toLocaleString('en')} below it` : '';
+  return `${verbs[type]} ${path}${below}`;
+}
+
+/** The message is quoted, so that it cannot pass for another part of the line. */
+function tagText({ kind, message }: ChangeTag): string[] {
+  const words = [kind === 'delete' ? '' : kind, message && JSON.stringify(message)].filter(Boolean);
+  return words.length === 0 ? [] : [`(${words.join(': ')})`];
 }
 
 function verbOf(change: Change): string {
@@ -82,7 +108,7 @@ function verbOf(change: Change): string {
   return change.kind === 'persistent' ? 'created' : `created ${change.kind}`;
 }
 
-const verbs = { set: 'set', setAcl: 'set the ACL of', delete: 'deleted' };
+const verbs = { create: 'created', set: 'set', setAcl: 'set the ACL of', delete: 'deleted' };
 
 function detailsOf({ change, diff }: DescribedChange): string[] {
   if (change.type === 'setAcl') return [aclTexts(change.acl).join(',')];

@@ -1,5 +1,5 @@
 import { bytesText, counted } from '@meerkat/api/text';
-import { type ResolvedPoint, zxidRangeText } from '@meerkat/archive';
+import { type ResolvedPoint, type UndoRequest, zxidRangeText } from '@meerkat/archive';
 import { formatZxid, type Zxid } from '@meerkat/protocol';
 import {
   type Edit,
@@ -192,26 +192,21 @@ const verbs: Record<Edit['type'], readonly [planned: string, done: string]> = {
 };
 
 /** The changes that an undo takes back. */
-export interface Undone {
+export interface Undone extends UndoRequest {
   readonly subject: UndoSubject;
-  readonly firstZxid: number;
-  readonly lastZxid: number;
-  /** Of the options `--path` and `--session`. */
-  readonly path?: string | undefined;
-  readonly session?: string | undefined;
   readonly place: PastPlace;
 }
 
 /** Names the command that tells more than the plan of an undo; null if there is no need. */
 function undoAdvice(plan: PlanReport, undone: Undone, isPreview: boolean): string | null {
-  const { subject, firstZxid, lastZxid, path = '/', session, place } = undone;
+  const { subject, firstZxid, lastZxid, path = '/', sessions, place } = undone;
   if (plan.parts === 0 && plan.skipped.length === 0 && typeof subject === 'string')
     return `Nothing of that change is left to undo. For an earlier one, pass its zxid from: ${historyCommand(subject, place)}`;
   const [first, second] = plan.edits.filter(({ type }) => type === 'set');
   if (first === undefined || !isPreview) return null;
   const paths = second === undefined ? [first.path] : ['-r', path];
   const range = ['--since', formatZxid(firstZxid), '--until', formatZxid(lastZxid)];
-  const author = session === undefined ? [] : ['--session', session];
+  const author = sessions?.length === 1 ? ['--session', ...sessions] : [];
   const words = ['history', 'diff', ...paths, ...range, ...author];
   return `To see the values that it takes back: ${pastCommand(words, place)}`;
 }

@@ -121,12 +121,12 @@ async function runInFolder(
       conflictLines,
       show: (plan) => printPlan(reportOf(plan), options),
     };
-    const { plan, zxids } = await (journal === null
+    const { plan, zxids, written } = await (journal === null
       ? begin(run, session.client, planner)
       : finishRun(run, journal));
     if (zxids.length > 0) {
-      const undo =
-        journal === null ? await undoHint(zxids, session.client.sessionId, options) : null;
+      const change = await written?.changeId(session.client);
+      const undo = change && journal === null ? await undoHint(change, options) : null;
       printResult(reportOf(plan), zxids, options, undo);
     }
     return options.apply && plan.conflicts.length > 0 ? 1 : 0;

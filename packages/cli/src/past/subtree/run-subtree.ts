@@ -1,5 +1,7 @@
 import {
   AbsentSubtreeError,
+  AmbiguousDeletionError,
+  describeReading,
   findSplitDeletion,
   LogSearch,
   latestChange,
@@ -9,15 +11,17 @@ import {
   resolvePoint,
   splitByUndo,
   takenBackBy,
-  zxidRangeText,
+  type UndoRequest,
 } from '@meerkat/archive';
+import { type ChangeId, formatChangeId } from '@meerkat/protocol';
 import { printLine } from '../../base/run-operation.ts';
 import { checkClientAddresses } from '../../lookup/find-admin.ts';
 import { findTarget } from '../../lookup/find-target.ts';
 import type { Target } from '../../lookup/target.ts';
 import { pointOf } from '../points.ts';
+import { readingsText } from '../readings.ts';
 import { splitOf } from '../split-deletion.ts';
-import { historyCommand } from '../store-commands.ts';
+import { historyCommand, type PastPlace } from '../store-commands.ts';
 import { runPlan } from './run-plan.ts';
 import type {
   RestoreSubtreeOptions,
@@ -60,20 +64,39 @@ export async function undo(subject: UndoSubject, given: UndoOptions): Promise<nu
     const source = await openWritingSource(options, ensemble, client, root);
     const request =
       typeof subject === 'string'
-        ? await latestChange(source, await LogSearch.open(source), subject)
-        : { ...options, firstZxid: subject[0], lastZxid: subject[1] };
+        ? await latestChange(source, await LogSearch.open(source), subject).catch(
+            withReadings(given),
+          )
+        : requestOf(subject, options);
     if (typeof subject === 'string') {
       const earlier = await takenBackBy(source, request);
       if (earlier !== null) throw repeatedUndo(subject, request.lastZxid, earlier);
-      if (!options.json)
-        printLine(`undo:  ${zxidRangeText(request.firstZxid, request.lastZxid)} in ${subject}`);
+      if (!options.json) printLine(`undo:  ${formatChangeId(request)} in ${subject}`);
     }
     const plan = await planUndo(source, tree, request);
-    const split = await splitByUndo(source, request, plan);
-    const { firstZxid, lastZxid, path, session } = request;
-    const undone = { subject, firstZxid, lastZxid, path, session, place: given };
+    const split = plan.edits.some(({ type }) => type === 'create')
+      ? await splitByUndo(source, request)
+      : null;
+    const undone = { ...request, subject, place: given };
     return { plan, splitDeletion: split && splitOf(split), undone };
   });
+}
+
+/** Returns the changes that an id and the options of the command select. */
+export function requestOf(
+  id: ChangeId,
+  { path, session }: Pick<UndoOptions, 'path' | 'session'>,
+): UndoRequest {
+  return { ...id, path, ...(session !== undefined && { sessions: [session] }) };
+}
+
+/** Returns a function that throws an error, with the commands for its readings if it has some. */
+function withReadings(place: PastPlace): (error: unknown) => never {
+  return (error) => {
+    if (error instanceof AmbiguousDeletionError)
+      error.message += `\n${readingsText(error.readings.map(describeReading), place)}`;
+    throw error;
+  };
 }
 
 async function findEnsemble(options: WritingOptions): Promise<Target> {
@@ -93,7 +116,5 @@ function withServer<Options extends WritingOptions>(options: Options, target: Ta
 
 /** Names the subject of an undo, for messages and for the folder of its plan. */
 export function subjectText(subject: UndoSubject): string {
-  return typeof subject === 'string'
-    ? `the latest change of ${subject}`
-    : zxidRangeText(...subject);
+  return typeof subject === 'string' ? `the latest change of ${subject}` : formatChangeId(subject);
 }

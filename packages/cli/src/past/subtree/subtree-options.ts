@@ -1,5 +1,5 @@
-import type { SubtreeRequest, UndoRequest } from '@meerkat/archive';
-import type { Zxid } from '@meerkat/protocol';
+import type { SubtreeRequest } from '@meerkat/archive';
+import type { ChangeId } from '@meerkat/protocol';
 import type { TargetOptions } from '../../lookup/target-options.ts';
 import type { PointOptions } from '../points.ts';
 import type { UnverifiedOptions } from '../unverified.ts';
@@ -20,6 +20,7 @@ export interface WritingOptions extends TargetOptions, UnverifiedOptions {
   readonly raise: boolean;
   readonly maxBuffer: number;
   readonly journal?: string;
+  readonly message?: string;
 }
 
 /** The options of `meerkat undo subtree`. */
@@ -31,10 +32,13 @@ export interface RestoreSubtreeOptions
 }
 
 /** The options of `meerkat undo`. */
-export interface UndoOptions extends WritingOptions, Pick<UndoRequest, 'path' | 'session'> {}
+export interface UndoOptions extends WritingOptions {
+  readonly path?: string;
+  readonly session?: string;
+}
 
-/** The argument of `meerkat undo`: a path for its latest change, or a range of transactions. */
-export type UndoSubject = string | readonly [first: Zxid, last: Zxid];
+/** The argument of `meerkat undo`: a path for its latest change, or the id of a change. */
+export type UndoSubject = string | ChangeId;
 
 /** The default of `jute.maxbuffer`. */
 export const defaultMaxBuffer = 1_048_575;

@@ -1,5 +1,6 @@
 import {
   CreateFlag,
+  changeTagBytesAt,
   ErrorCode,
   expectationSizes,
   findExpectations,
@@ -42,6 +43,9 @@ export function prepareMulti(context: WriteContext): ErrorCode {
   const start = reader.position;
   const count = skipOperations(reader, state.limits.multiOperationsMax, hasKeeper);
   const expectationsAt = findExpectations(reader, reader.position, count);
+  const tagAt =
+    expectationsAt === -1 ? reader.position : expectationsAt + count * expectationSizes.entryBytes;
+  let tagBytes = changeTagBytesAt(reader, tagAt);
   reader.position = start;
   const countAt = writer.reserve(4);
   let keeper: KeeperOperations | null = null;
@@ -55,6 +59,7 @@ export function prepareMulti(context: WriteContext): ErrorCode {
     const after = reader.position;
     reader.position = before;
     state.outstanding.beginOperation();
+    const partAt = writer.length;
     let error: ErrorCode;
     if (isKeeperWrite(type)) {
       keeper ??= new KeeperOperations(context);
@@ -72,6 +77,12 @@ export function prepareMulti(context: WriteContext): ErrorCode {
       writer.length = countAt;
       writeFailure(writer, count, i, error);
       return ErrorCode.ok;
+    }
+    // The bytes behind a check are a receipt for Keeper's clients.
+    if (tagBytes > 0 && type !== OpCode.check && !isKeeperWrite(type)) {
+      writer.writeView(reader.view, tagAt, tagAt + tagBytes);
+      writer.view.setInt32(partAt + 4, writer.length - partAt - 8);
+      tagBytes = 0;
     }
     reader.position = after;
   }

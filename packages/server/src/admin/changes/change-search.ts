@@ -1,5 +1,4 @@
 import {
-  apiLimits,
   type Change,
   type ChangeDetail,
   type ChangesPage,
@@ -8,7 +7,7 @@ import {
   type PastData,
 } from '@meerkat/api';
 import { encodeData } from '@meerkat/api/transfer';
-import { foldDeletions, isGap, type Value } from '@meerkat/archive';
+import { asListedFold, foldChanges, isGap, isInFolds, type Value } from '@meerkat/archive';
 import { formatZxid, OpCode } from '@meerkat/protocol';
 import { ApiError } from '../base/api-error.ts';
 import { adminLimits } from '../base/limits.ts';
@@ -19,7 +18,8 @@ import type { ChangeAuthors } from './change-authors.ts';
 import { type ChangeFilter, type Entry, entriesOf } from './change-filter.ts';
 import { ChangeSelection, cursorAt } from './change-selection.ts';
 import type { CommittedLog } from './committed-log.ts';
-import { foldedField, oldestZxidOf } from './folded.ts';
+import { cursorWith, splitCursor } from './fold-cursor.ts';
+import { foldFields } from './folded.ts';
 
 /** Finds past changes for admitted visitors. A request reads at most `logSearchBytesMax`. */
 export class ChangeSearch {
@@ -46,25 +46,29 @@ export class ChangeSearch {
     const head = await this.#log.settledHead();
     const page: ChangesPage = { changes: [], next: null, zxid: formatZxid(head.zxid) };
     let lengthLeft: number = adminLimits.listedPathBytesMax;
-    let foldedZxid = Infinity;
-    const found = this.#found(visitor, head, query, {
-      // Folds that overlap each other keep a page from ending.
-      isOver: () => page.changes.length >= limit + apiLimits.changesPageMax,
-      onEnd: (next) => Object.assign(page, { next }),
+    const [after, earlier] = splitCursor(query.after);
+    const folds = [...earlier];
+    const found = this.#found(visitor, head, { ...query, ...(after && { after }) }, (next) => {
+      page.next ??= next;
     });
-    for await (const entry of isSet(query.fold) ? foldDeletions(found) : found) {
-      // Changes of other types end a fold, so they are left out only here.
-      if (isGap(entry) || !hasType(entry, query)) continue;
-      const { zxid } = entry.transaction;
-      if ((page.changes.length >= limit || lengthLeft <= 0) && zxid < foldedZxid) {
-        return { ...page, next: cursorAt(zxid, entry.index + 1) };
-      }
-      const change = { ...changeOf(entry, entry.author), ...foldedField(entry) };
-      if (change.folded !== undefined) foldedZxid = Math.min(foldedZxid, oldestZxidOf(entry));
+    const isListed = (entry: Found): boolean => hasType(entry, query);
+    const isSkipped = (entry: Found): boolean => isInFolds(earlier, entry);
+    const endsBefore = (entry: Found, rows: number): boolean => {
+      if ((rows < limit && lengthLeft > 0) || !isListed(entry)) return false;
+      page.next = cursorAt(entry.transaction.zxid, entry.index + 1);
+      return true;
+    };
+    const isFolded = isSet(query.fold);
+    const rows = isFolded ? foldChanges(found, { isListed, isSkipped, endsBefore }) : found;
+    for await (const row of rows) {
+      if (isGap(row) || !(isFolded || isListed(row))) continue;
+      if (!isFolded && endsBefore(row, page.changes.length)) break;
+      const change = { ...changeOf(row, row.author), ...foldFields(row) };
       page.changes.push(change);
+      folds.push(...asListedFold(row));
       lengthLeft -= change.path.length + change.users.join().length;
     }
-    return page;
+    return { ...page, next: page.next && cursorWith(page.next, parseInt(page.next, 16), folds) };
   }
 
   /** Yields the visible changes, newest first. `onEnd` gets a cursor if some are left out. */
@@ -72,14 +76,14 @@ export class ChangeSearch {
     visitor: Visitor,
     head: LogHead,
     query: ChangesQuery,
-    { isOver, onEnd }: { isOver: () => boolean; onEnd: (next: string) => void },
+    onEnd: (next: string) => void,
   ): AsyncGenerator<Found> {
     const selection = new ChangeSelection(query);
     const silentMembers = new Set<number>();
     let bytesLeft: number = adminLimits.logSearchBytesMax;
     for await (const { block } of this.#log.backwards(head, selection.afterZxid)) {
       if (block === null || !selection.overlaps(block)) continue;
-      if (bytesLeft <= 0 || isOver()) return onEnd(cursorAt(block.lastZxid + 1, 0));
+      if (bytesLeft <= 0) return onEnd(cursorAt(block.lastZxid + 1, 0));
       bytesLeft -= block.end - block.start;
       const transactions = await this.#log.read(block, selection.afterZxid, selection.path);
       const entries = await this.#filter.visible(
@@ -118,7 +122,7 @@ export class ChangeSearch {
       );
     }
     const [author] = (await this.#authors.find([entry.transaction])).values();
-    const change = changeOf(entry, author);
+    const change = { ...changeOf(entry, author), ...foldFields({ ...entry, before: undefined }) };
     if (visibility !== 'data') return { change, before: noData('hidden'), after: noData('hidden') };
     const before = change.type === 'create' ? noData('absent') : await this.#before(head, entry);
     return { change, before, after: change.type === 'setAcl' ? before : dataAfter(entry) };
@@ -145,7 +149,7 @@ export class ChangeSearch {
 /** Returns the data of a znode before a transaction, if the snapshots and logs prove it. */
 export type PastDataReader = (path: string, zxid: number) => Promise<Value | undefined>;
 
-/** An entry in the form that `foldDeletions` takes. */
+/** An entry in the form that `foldChanges` takes. */
 interface Found extends Entry {
   readonly author: Author | undefined;
   readonly before: undefined;

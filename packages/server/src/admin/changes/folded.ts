@@ -1,17 +1,34 @@
-import type { Folded } from '@meerkat/api';
-import { type Fold, foldRoot, type Revision } from '@meerkat/archive';
-import { formatZxid } from '@meerkat/protocol';
+import type { Folded, Tag } from '@meerkat/api';
+import {
+  changeIdOf,
+  type Fold,
+  foldRoot,
+  hasSeveral,
+  isFold,
+  type Revision,
+} from '@meerkat/archive';
+import { formatChangeId, formatZxid } from '@meerkat/protocol';
 
-/** Returns the field of a change that stands for several deletions, or no field. */
-export function foldedField(revision: Revision | Fold): { folded?: Folded } {
-  if (!('first' in revision) || revision.descendants === 0) return {};
-  const { first, descendants, parent } = revision;
-  const from = formatZxid(first.zxid);
-  const path = foldRoot(revision);
-  return { folded: { path, descendants, withRoot: parent === null, from, time: first.timeMs } };
+/** Returns the fields of a row that has a tag, or that stands for several revisions. */
+export function foldFields(row: Revision | Fold): { tag?: Tag; folded?: Folded } {
+  const tag = isFold(row) ? row.tag : row.transaction.tag;
+  return {
+    ...(tag && { tag: { kind: tag.kind, message: tag.message, from: formatZxid(tag.firstZxid) } }),
+    ...(hasSeveral(row) && { folded: foldedOf(row) }),
+  };
 }
 
-/** A page must not end after this zxid: the next one would list a part of a fold again. */
-export function oldestZxidOf(revision: Revision | Fold): number {
-  return 'first' in revision ? revision.first.zxid : revision.transaction.zxid;
+function foldedOf(fold: Fold): Folded {
+  const path = foldRoot(fold);
+  const deleted = fold.effects.find(({ type }) => type === 'delete');
+  const withRoot = deleted?.path === path && deleted.withRoot;
+  return {
+    path,
+    descendants: (deleted?.count ?? 0) - Number(withRoot),
+    withRoot,
+    effects: [...fold.effects],
+    change: formatChangeId(changeIdOf(fold)),
+    from: formatZxid(fold.first.zxid),
+    time: fold.first.timeMs,
+  };
 }

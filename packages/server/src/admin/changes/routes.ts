@@ -1,6 +1,6 @@
 import {
   ChangeDetail,
-  ChangeId,
+  ChangePlace,
   ChangesPage,
   ChangesQuery,
   EventsQuery,
@@ -71,7 +71,7 @@ const schemas = {
   },
   detail: {
     summary: 'A change with the data before and after it',
-    params: ChangeId,
+    params: ChangePlace,
     response: { 200: ChangeDetail },
   },
 };

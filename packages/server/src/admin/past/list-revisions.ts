@@ -1,16 +1,19 @@
 import type { Revision as Listed } from '@meerkat/api';
 import { encodeData } from '@meerkat/api/transfer';
 import {
+  asListedFold,
   type ChangeFilter,
   countDeletions,
   type Fold,
-  foldDeletions,
+  foldChanges,
   type Gap,
   type HistoryQuery,
   historyQuery,
   isGap,
+  isInFolds,
   isSelected,
   isStartOfHistory,
+  type ListedFold,
   type LogSearch,
   type Revision,
   revisions,
@@ -20,7 +23,7 @@ import {
 import { maskedEntry } from '@meerkat/engine';
 import { formatPerms, formatZxid, OpCode } from '@meerkat/protocol';
 import { adminLimits } from '../base/limits.ts';
-import { foldedField, oldestZxidOf } from '../changes/folded.ts';
+import { foldFields } from '../changes/folded.ts';
 import type { PastFiles, Reach } from './past-files.ts';
 
 /** The parameters of `GET /revisions`, parsed. */
@@ -29,6 +32,8 @@ export interface RevisionsRequest extends ChangeFilter {
   readonly fold: boolean;
   readonly limit: number;
   readonly oldest?: number;
+  /** The folds of earlier pages. */
+  readonly folds: readonly ListedFold[];
 }
 
 /** Revisions without their authors, newest first. */
@@ -36,6 +41,8 @@ export interface RevisionList {
   readonly revisions: Omit<Listed, 'address' | 'users'>[];
   /** The newest transaction of the next page. */
   nextZxid: number | null;
+  /** The folds of this page and of the earlier ones. */
+  readonly folds: ListedFold[];
   /** The end of the list, if earlier transactions exist. */
   missing: { readonly beforeZxid: number; readonly isHidden: boolean } | null;
 }
@@ -55,30 +62,42 @@ export async function listRevisions(
   const query = { ...range, throughZxid: await endOf(search, range, request), newestFirst: true };
   const compared = request.only?.includes('set') === false ? [] : (['set'] as const);
   const all = revisions(search, query, compared, adminLimits.oldDataBytesMax);
-  const list: RevisionList = { revisions: [], nextZxid: null, missing: null };
-  const page = { list, bytes: 0 };
+  const list: RevisionList = {
+    revisions: [],
+    nextZxid: null,
+    folds: [...request.folds],
+    missing: null,
+  };
+  const page = { list, bytes: 0, isFolded: request.fold && request.recursive === true };
   const read = untilFull(
     withoutData(all, (revision) => !isSelected(revision, request)),
     page,
   );
-  let oldestZxid = Infinity;
-  const fold = request.recursive ? foldDeletions : countDeletions;
-  for await (const result of request.fold ? fold(read, search, query) : read) {
-    if (isGap(result)) {
-      const missing = { beforeZxid: result.beforeZxid, isHidden: false };
-      return {
-        ...list,
-        nextZxid: null,
-        missing: (await isStartOfHistory(result, source)) ? null : missing,
-      };
+  const isListed = (revision: Revision): boolean => isSelected(revision, request);
+  const isSkipped = (revision: Revision): boolean => isInFolds(request.folds, revision);
+  let lastZxid = Infinity;
+  const endsBefore = (revision: Revision, rows: number): boolean => {
+    const { zxid } = revision.transaction;
+    if (!isListed(revision)) return false;
+    const isFull = rows >= request.limit && zxid < lastZxid;
+    if (isFull) list.nextZxid = zxid;
+    lastZxid = zxid;
+    return isFull;
+  };
+  const { isFolded } = page;
+  const unfolded = request.fold ? countDeletions(read, search, query) : read;
+  for await (const row of isFolded
+    ? foldChanges(read, { isListed, isSkipped, endsBefore })
+    : unfolded) {
+    if (isGap(row)) {
+      const missing = { beforeZxid: row.beforeZxid, isHidden: false };
+      return { ...list, missing: (await isStartOfHistory(row, source)) ? null : missing };
     }
-    if (!isSelected(result, request)) continue;
-    const { zxid } = result.transaction;
-    if (list.revisions.length >= request.limit && zxid < oldestZxid)
-      return { ...list, nextZxid: zxid };
-    list.revisions.push(listed(result));
-    page.bytes += revisionBytes + result.change.path.length;
-    oldestZxid = Math.min(oldestZxid, oldestZxidOf(result));
+    if (!isFolded && endsBefore(row, list.revisions.length)) break;
+    if (!isFolded && !isListed(row)) continue;
+    list.revisions.push(listed(row));
+    if (isFolded) list.folds.push(...asListedFold(row));
+    page.bytes += revisionBytes + row.change.path.length;
   }
   const isHidden = afterZxid > wanted.afterZxid && (await files.hides(reach));
   if (isHidden && list.nextZxid === null) list.missing = { beforeZxid: afterZxid + 1, isHidden };
@@ -103,10 +122,10 @@ async function endOf(
   return range.throughZxid;
 }
 
-/** Counts the data before it is folded, because a fold keeps the changes in between in memory. */
+/** Counts the data before it is folded, because rows wait in memory behind a run of deletions. */
 async function* untilFull(
   results: AsyncIterable<Revision | Gap>,
-  page: { readonly list: RevisionList; bytes: number },
+  page: { readonly list: RevisionList; readonly isFolded: boolean; bytes: number },
 ): AsyncGenerator<Revision | Gap> {
   let lastZxid = Infinity;
   for await (const result of results) {
@@ -116,10 +135,15 @@ async function* untilFull(
     }
     const { transaction, change, before } = result;
     if (transaction.zxid < lastZxid && page.bytes >= adminLimits.revisionsBytesMax) {
-      page.list.nextZxid = transaction.zxid;
+      page.list.nextZxid ??= transaction.zxid;
       return;
     }
     lastZxid = transaction.zxid;
+    if (page.list.nextZxid !== null || (page.isFolded && transaction.tag !== undefined)) {
+      // It becomes part of a fold, or of no row at all.
+      yield result;
+      continue;
+    }
     // The old values of one multi can be far larger than the multi.
     const isKept = page.bytes < 2 * adminLimits.revisionsBytesMax;
     page.bytes += ('data' in change ? (change.data?.length ?? 0) : 0) + (before?.length ?? 0);
@@ -146,7 +170,7 @@ function listed(revision: Revision | Fold): RevisionList['revisions'][number] {
     }),
     ...(before !== undefined && { before: encodeData(before) }),
     ...('data' in change && { after: encodeData(change.data) }),
-    ...foldedField(revision),
+    ...foldFields(revision),
   };
 }
 

@@ -49,7 +49,7 @@ export class PastThread {
     ...args: Parameters<PastQueries[Name]>
   ): Promise<Awaited<ReturnType<PastQueries[Name]>>> {
     const reply = await this.#requests.run(() => this.#send({ name, args }));
-    if ('code' in reply) throw new ApiError(reply.code, reply.message, reply.hint);
+    if ('code' in reply) throw new ApiError(reply.code, reply.message, reply.hint, reply);
     if ('failure' in reply) throw errorOf(reply.failure);
     return reply.value as Awaited<ReturnType<PastQueries[Name]>>;
   }

@@ -17,7 +17,7 @@ import { DiskError } from '@meerkat/engine';
 import { asZxid } from '@meerkat/protocol';
 import { ProcessMemory } from '../../runtime/process-memory.ts';
 import type { AdminSettings } from '../base/admin-settings.ts';
-import { ApiError } from '../base/api-error.ts';
+import { ApiError, type ApiErrorOptions } from '../base/api-error.ts';
 import { adminLimits } from '../base/limits.ts';
 import { listRevisions, type RevisionList, type RevisionsRequest } from './list-revisions.ts';
 import { PastFiles, type PastFolders, type Reach } from './past-files.ts';
@@ -39,7 +39,7 @@ export interface PastRequest {
 /** Its answer. Any other error ends the thread. */
 export type PastReply =
   | { readonly value: unknown }
-  | Pick<ApiError, 'code' | 'message' | 'hint'>
+  | (Pick<ApiError, 'code' | 'message' | 'hint'> & ApiErrorOptions)
   | { readonly failure: 'missing' | 'tooLarge' | 'disk' };
 
 /** The state of the elections on which an answer depends. */
@@ -100,8 +100,10 @@ async function answer({ name, args }: PastRequest): Promise<PastReply> {
   try {
     return { value: await (answers[name] as (...args: unknown[]) => unknown)(...args) };
   } catch (error) {
-    if (error instanceof ApiError)
-      return { code: error.code, message: error.message, hint: error.hint };
+    if (error instanceof ApiError) {
+      const { code, message, hint, status, details } = error;
+      return { code, message, hint, status, details };
+    }
     if (error instanceof AmbiguousTimeError) {
       const hint = '`meerkat history -r /` lists the changes with their zxids and times.';
       return { code: 'BADARGUMENTS', message: error.message, hint };

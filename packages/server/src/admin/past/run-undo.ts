@@ -1,7 +1,9 @@
 import type { UndoBody, UndoReport } from '@meerkat/api';
 import {
+  AmbiguousDeletionError,
   ArchiveError,
   beginPhase,
+  describeReading,
   foldRoot,
   IncompleteSourceError,
   latestChange,
@@ -32,7 +34,7 @@ import { hiddenHint } from './hints.ts';
 import type { PastFiles, Reach } from './past-files.ts';
 
 /** The body of `POST /undo`, with its selection parsed. */
-export interface UndoJob extends Omit<UndoBody, 'path' | 'from' | 'to' | 'session'> {
+export interface UndoJob extends Omit<UndoBody, 'path' | 'change' | 'from' | 'to' | 'session'> {
   /** A path stands for its latest change. */
   readonly subject: string | UndoRequest;
   readonly reach: Reach;
@@ -66,12 +68,12 @@ async function run(files: PastFiles, tree: LiveTree, job: UndoJob): Promise<Undo
     throw unverified(files.unverifiedZxid);
   beginPhase({ name: 'Checking the plan' });
   const plan = await checkPlan(tree, unchecked, job.raise);
-  const { firstZxid, lastZxid, path, session } = request;
+  const { firstZxid, lastZxid, path, sessions } = request;
   const selection = {
     from: formatZxid(firstZxid),
     to: formatZxid(lastZxid),
     ...(path !== undefined && { path }),
-    ...(session !== undefined && { session }),
+    ...(sessions !== undefined && { session: sessions.join() }),
   };
   const edited = plan.edits.map((edit) => edit.path);
   const digest = hash([JSON.stringify(selection), hash(factsOf(plan, edited))]);
@@ -80,8 +82,10 @@ async function run(files: PastFiles, tree: LiveTree, job: UndoJob): Promise<Undo
     path,
     reason,
   }));
-  const split = await splitByUndo(files.source, request, plan);
-  const written = new Written();
+  const split = plan.edits.some(({ type }) => type === 'create')
+    ? await splitByUndo(files.source, request)
+    : null;
+  const written = new Written('undo', job.message);
   if (job.apply && conflicts.length === 0) await writeParts(tree, plan, written);
   const { skipped: _, ...whole } = reportOf(plan, adminLimits.undoListedCharactersMax);
   const [raisedCounters, lowVersions] = [whole.raisedCounters, whole.lowVersions].map(listed);
@@ -106,6 +110,11 @@ async function select(files: PastFiles, { subject, reach }: UndoJob): Promise<Un
     typeof subject === 'string'
       ? await latestChange(files.source, await files.search(), subject, reach.throughZxid).catch(
           async (error: unknown) => {
+            if (
+              error instanceof AmbiguousDeletionError &&
+              error.readings[1].firstZxid > reach.afterZxid
+            )
+              throw error;
             // The answer must not tell whether the hidden part of the log has the path.
             if (error instanceof ArchiveError && (await files.hides(reach))) return null;
             throw error;
@@ -141,6 +150,11 @@ function explained(error: unknown, { storeHint }: UndoJob): unknown {
   if (error instanceof PlanTooLargeError) return new ApiError('TOOLARGE', error.message, '');
   if (!(error instanceof ArchiveError)) return error;
   const { message } = error;
+  if (error instanceof AmbiguousDeletionError) {
+    const hint = 'Send "change" and "path" of one of the readings.';
+    const details = { readings: error.readings.map(describeReading) };
+    return new ApiError('AMBIGUOUS', message, hint, { status: 409, details });
+  }
   if (error instanceof NoChangeError) {
     const hint = 'Check the path. `meerkat history -r` lists the changes below it, and creations.';
     return new ApiError('NOTFOUND', `Cannot undo: ${message}`, hint);

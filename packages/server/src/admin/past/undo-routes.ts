@@ -11,7 +11,7 @@ import {
 } from '@meerkat/api';
 import type { Change } from '@meerkat/archive';
 import { ZooKeeperError } from '@meerkat/client';
-import { asZxid, formatZxid } from '@meerkat/protocol';
+import { asZxid, formatZxid, parseChangeId } from '@meerkat/protocol';
 import { clientLiveTree, type LiveTree, type PhaseObserver, Written } from '@meerkat/subtree';
 import type { FastifyRequest } from 'fastify';
 import { Type } from 'typebox';
@@ -20,12 +20,13 @@ import { adminLimits } from '../base/limits.ts';
 import { Slots } from '../base/slots.ts';
 import type { ChangeAuthors } from '../changes/change-authors.ts';
 import type { CommittedLog } from '../changes/committed-log.ts';
+import { cursorWith, splitCursor } from '../changes/fold-cursor.ts';
 import type { Admin } from '../channel/admin.ts';
 import type { Api } from '../http/api.ts';
 import { patiently } from '../http/idle-timeout.ts';
 import type { Jobs } from '../http/jobs.ts';
 import { requireWriter } from '../identity/require-writer.ts';
-import { stoppedError } from '../writes/stopped-error.ts';
+import { changeField, stoppedError } from '../writes/stopped-error.ts';
 import type { WriteSessions } from '../writes/write-sessions.ts';
 import { hex } from '../znodes/stats.ts';
 import { validPath } from '../znodes/znode-errors.ts';
@@ -80,12 +81,14 @@ export class UndoRoutes {
   }
 
   async #revisions(request: FastifyRequest, query: RevisionsQuery): Promise<RevisionsPage> {
-    const { from, to, session, only, limit = apiLimits.changesPageMax } = query;
+    const { from, session, only, limit = apiLimits.changesPageMax } = query;
+    const [to, folds] = splitCursor(query.to);
     const wanted = {
       path: validPath(query.path),
       recursive: isSet(query.recursive),
       fold: isSet(query.fold),
       limit,
+      folds,
       ...(query.oldest !== undefined && { oldest: query.oldest }),
       ...(from !== undefined && { from: pointOf('from', from) }),
       ...(to !== undefined && { to: pointOf('to', to) }),
@@ -105,7 +108,7 @@ export class UndoRoutes {
         const { address = null, users = [] } = byZxid.get(revision.zxid) ?? {};
         return { ...revision, address, users };
       }),
-      next: nextZxid === null ? null : formatZxid(nextZxid),
+      next: nextZxid === null ? null : cursorWith(formatZxid(nextZxid), nextZxid, list.folds),
       missingBefore: missing && formatZxid(missing.beforeZxid),
       hint: missing && (missing.isHidden ? hiddenHint : this.#storeHint()),
       ...unverifiedField(list),
@@ -120,13 +123,14 @@ export class UndoRoutes {
       if (typeof subject !== 'string') await this.#requireCommitted(subject, reach);
       const tree = clientLiveTree(zk, this.#admin.settings.frameBytesMax, observer);
       const job = { ...body, subject, reach, storeHint: this.#storeHint() };
-      const written = new Written();
+      const written = new Written('undo', body.message);
       const report = await this.#runInThread(recording(tree, written), job).catch(
-        (error: unknown) => {
-          throw job.apply ? stoppedError(error, written, zk.sessionId) : error;
+        async (error: unknown) => {
+          throw job.apply ? await stoppedError(error, written, zk) : error;
         },
       );
-      return { ...report, writer: hex(zk.sessionId) };
+      if (job.apply && report.conflicts.length > 0) throw conflictsError(report);
+      return { ...report, ...(await changeField(written, zk)), writer: hex(zk.sessionId) };
     });
   }
 
@@ -169,32 +173,27 @@ export interface UndoParts {
   readonly jobs: Jobs;
 }
 
-function subjectOf({ path, from, to = from, session }: UndoBody): UndoJob['subject'] {
+function subjectOf({ path, change, from, to = from, session }: UndoBody): UndoJob['subject'] {
   if (path !== undefined) validPath(path);
-  if (path !== undefined && to === undefined && session === undefined) return path;
-  const [firstZxid, lastZxid] = [Number(from), Number(to)];
-  if (firstZxid > 0 && firstZxid <= lastZxid && Number.isSafeInteger(lastZxid)) {
-    return {
-      firstZxid: asZxid(firstZxid),
-      lastZxid: asZxid(lastZxid),
-      ...(path !== undefined && { path }),
-      ...(session !== undefined && { session: hex(BigInt(session)) }),
-    };
-  }
-  const hint = 'Send only "path", or "from" with a zxid above 0x0 that is not after "to".';
+  const hasRange = to !== undefined || session !== undefined;
+  if (path !== undefined && change === undefined && !hasRange) return path;
+  const range = `${from}..${to}${session === undefined ? '' : `@${session.toLowerCase()}`}`;
+  const id = change !== undefined && hasRange ? null : parseChangeId(change ?? range);
+  if (id !== null) return { ...id, path };
+  const hint =
+    'Send only "path", or "change", or "from" with a zxid above 0x0 that is not after "to".';
   throw new ApiError('BADARGUMENTS', 'Cannot tell which change to undo.', hint);
+}
+
+function conflictsError({ conflicts }: UndoResult): ApiError {
+  const { path, reason } = conflicts[0] as UndoResult['conflicts'][number];
+  const hint = 'Nothing is written. A request without "apply" lists all conflicts.';
+  return new ApiError('CANNOTUNDO', `Cannot undo: ${path} ${reason}.`, hint, { details: { path } });
 }
 
 /** The thread may be ended at any moment, so its writes are counted here. Trials always fail. */
 function recording(tree: LiveTree, written: Written): LiveTree {
-  const write: LiveTree['write'] = async (writes) => {
-    written.isUnanswered = true;
-    const outcome = await tree.write(writes);
-    written.isUnanswered = false;
-    if ('zxid' in outcome) written.zxids.push(outcome.zxid);
-    return outcome;
-  };
-  return { ...tree, write };
+  return { ...tree, write: (writes) => written.send(tree, writes) };
 }
 
 /** Explains a failure of the session or of the thread. */

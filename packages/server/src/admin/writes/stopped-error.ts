@@ -1,5 +1,6 @@
 import { counted } from '@meerkat/api/text';
-import { errorName, formatZxid } from '@meerkat/protocol';
+import type { ZooKeeper } from '@meerkat/client';
+import { errorName, formatChangeId, formatZxid } from '@meerkat/protocol';
 import {
   ChangedSeriesError,
   type EditConflict,
@@ -22,28 +23,36 @@ export function conflictError({ path, reason, code }: EditConflict): ApiError {
  *
  * @param details further fields of the answer
  */
-export function stoppedError(
+export async function stoppedError(
   error: unknown,
-  written: Pick<Written, 'zxids' | 'editCount' | 'isUnanswered'>,
-  sessionId: bigint,
+  written: Written,
+  zk: ZooKeeper,
   details: Record<string, number> = {},
-): unknown {
+): Promise<unknown> {
   const cause = apiErrorOf(error);
   if (!(cause instanceof ApiError)) return cause;
   const { zxids, editCount, isUnanswered } = written;
-  const [from, to] = [zxids[0], zxids.at(-1)].map((zxid) => zxid && formatZxid(zxid));
-  const session = hex(sessionId);
+  const id = await written.changeId(zk);
+  const change = id && formatChangeId(id);
   const next = isUnanswered ? ', and perhaps a further one' : '';
   const edits = editCount > 0 ? `${counted(editCount, 'change')} in ` : '';
-  const outcome = from
-    ? `It has written ${edits}${counted(zxids.length, 'transaction')}${next}. \`meerkat undo ${from}..${to} --session ${session}\` takes ${isUnanswered ? 'the known ones' : 'that'} back.`
+  const outcome = id
+    ? `It has written ${edits}${counted(zxids.length, 'transaction')}${next}. \`meerkat undo ${change}\` takes ${id.isWhole ? 'that' : 'the known ones'} back.`
     : isUnanswered
       ? ''
       : 'Nothing is written.';
+  const [from, to] = [id?.firstZxid ?? 0, id?.lastZxid ?? 0].map(formatZxid);
+  const fields = id && { change, written: { from, to, session: hex(zk.sessionId) } };
   return new ApiError(cause.code, cause.message, `${outcome} ${cause.hint}`.trim(), {
     status: cause.status,
-    details: { ...cause.details, ...details, ...(from && { written: { from, to, session } }) },
+    details: { ...cause.details, ...details, ...fields },
   });
+}
+
+/** Returns the field of an answer with the id of its change; no field if nothing is written. */
+export async function changeField(written: Written, zk: ZooKeeper): Promise<{ change?: string }> {
+  const id = await written.changeId(zk);
+  return id === null ? {} : { change: formatChangeId(id) };
 }
 
 function apiErrorOf(error: unknown): unknown {

@@ -44,7 +44,7 @@ import type { TreeReader } from '../znodes/tree-reader.ts';
 import { found, validPath } from '../znodes/znode-errors.ts';
 import { importedZnodes } from './imported-znodes.ts';
 import { digests, hash, requireDigest } from './plan-digest.ts';
-import { conflictError, stoppedError } from './stopped-error.ts';
+import { changeField, conflictError, stoppedError } from './stopped-error.ts';
 import { expectedVersion } from './write-arguments.ts';
 import type { WriteSessions } from './write-sessions.ts';
 
@@ -89,7 +89,12 @@ export class SubtreeRoutes {
           await this.#admin.main.ask('subtreeSize', request.visitor, from),
         ).znodes;
         const series = { plan: (tree: LiveTree) => plan(tree, from, to), digests, total };
-        return this.#transfer({ request, reply }, series, request.query);
+        return this.#transfer(
+          { request, reply },
+          new Written(name, request.query.message),
+          series,
+          request.query,
+        );
       });
     }
     // In a scope of its own, because JSON of this length could fill the heap in one step.
@@ -102,10 +107,13 @@ export class SubtreeRoutes {
         const { znodes, text } = importedZnodes(request.body);
         const flags = { overwrite: isSet(query.overwrite), ignoreAcls: isSet(query.ignoreAcls) };
         const plan = (tree: LiveTree) => planImport(tree, path, znodes(), flags);
-        return this.#transfer({ request, reply }, { plan, digests }, query, [
-          text,
-          JSON.stringify(flags),
-        ]);
+        return this.#transfer(
+          { request, reply },
+          new Written('import', query.message),
+          { plan, digests },
+          query,
+          [text, JSON.stringify(flags)],
+        );
       });
     });
   }
@@ -142,7 +150,7 @@ export class SubtreeRoutes {
     };
     const attemptsMax =
       isUnconditional && isSet(query.inParts) ? adminLimits.deletionAttemptsMax : 1;
-    const written = new Written();
+    const written = new Written('delete', query.message);
     return this.#write(
       call,
       written,
@@ -186,11 +194,11 @@ export class SubtreeRoutes {
   /** @param input what the plans depend on besides the tree */
   #transfer(
     call: Call,
+    written: Written,
     series: Series,
     query: Pick<ImportQuery, 'dryRun' | 'digest'>,
     input: readonly string[] = [],
   ): Promise<ImportReport> {
-    const written = new Written();
     return this.#write(call, written, async (tree) => {
       const isDryRun = isSet(query.dryRun);
       const checked = await checkSeries(tree, series, isDryRun);
@@ -218,17 +226,20 @@ export class SubtreeRoutes {
   }
 
   /** Reads without the session, which is faster, and shows the kinds of znodes. */
-  #write<Result>(
+  #write<Result extends object>(
     call: Call,
     written: Written,
     work: (tree: LiveTree) => Promise<Result>,
     details?: () => Record<string, number>,
   ): Promise<Result> {
-    const run = (readable: ReadableTree, zk: ZooKeeper): Promise<Result> => {
+    const run = async (readable: ReadableTree, zk: ZooKeeper): Promise<Result> => {
       const own = clientLiveTree(zk, this.#admin.settings.frameBytesMax);
-      return work({ ...own, ...readable, sync: () => own.sync() }).catch((error: unknown) => {
-        throw stoppedError(error, written, zk.sessionId, details?.());
-      });
+      const result = await work({ ...own, ...readable, sync: () => own.sync() }).catch(
+        async (error: unknown) => {
+          throw await stoppedError(error, written, zk, details?.());
+        },
+      );
+      return { ...result, ...(await changeField(written, zk)) };
     };
     return this.#read(call, (tree) =>
       this.#parts.sessions.run(call.request, (zk) => run(tree, zk)),

@@ -30,8 +30,8 @@ test('errors are plain sentences with a remedy', async (t) => {
 The parent /x does not exist. Create it too with: create -p
 /a has children. Delete them too with: deleteall /a
 Unrecognized option: -z. Usage: ls [-l] [-s] [-w] [-R] [path]
-An argument is missing. Usage: mv path new-path
-"/c" is one argument too many. Usage: mv path new-path
+An argument is missing. Usage: mv [-m message] path new-path
+"/c" is one argument too many. Usage: mv [-m message] path new-path
 The session has ended. Open a new one with: connect
 `,
   );
@@ -162,10 +162,7 @@ test('deleteall says how many znodes it has taken, and how to get them back', as
     '/a b/c': '',
     '/a b/d': '',
   });
-  assert.match(
-    await run('deleteall "/a b"'),
-    /^Deleted 3 znodes. To undo this: .* undo '\/a b'\n$/,
-  );
+  assert.match(await run('deleteall "/a b"'), /^Deleted 3 znodes. To undo this: .* undo 0x\w+\n$/);
   await run('create /x "" world:anyone:cr', 'create -p /x/y/z');
   assert.match(
     await run('deleteall /x -b 1', 'ls /x/y'),
@@ -179,7 +176,7 @@ test('deleteall says how many znodes it has taken, and how to get them back', as
   };
   assert.match(
     await run('deleteall /busy -b 1'),
-    /^Deleted 2 znodes\. To undo this: .* undo 0x\w+\.\.0x\w+ --session 0x\w+\n\/busy has children/,
+    /^Deleted 2 znodes\. To undo this: .* undo 0x\w+\.\.0x\w+@0x\w+\n\/busy has children/,
   );
   assert.equal(shell.exitCode, 1);
 });

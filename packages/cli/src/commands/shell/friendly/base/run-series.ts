@@ -1,7 +1,7 @@
 import { counted } from '@meerkat/api/text';
 import { errorOf } from '@meerkat/client';
-import { ErrorCode, formatZxid } from '@meerkat/protocol';
-import { CliError, type CommandContext, hex, liveTreeOf } from '@meerkat/shell';
+import { ErrorCode } from '@meerkat/protocol';
+import { CliError, type CommandContext, liveTreeOf } from '@meerkat/shell';
 import {
   checkSeries,
   type EditConflict,
@@ -9,11 +9,11 @@ import {
   type Preview,
   RefusedPartError,
   type Series,
-  Written,
+  type Written,
 } from '@meerkat/subtree';
-import { commandLine } from '../../../../base/command-line.ts';
 import { hasStatusLine } from '../../../../base/terminal/status-line.ts';
 import { plainError } from './plain-error.ts';
+import { undoOffer } from './undo-offer.ts';
 
 /** The words for the result of a series. */
 export interface SeriesWords {
@@ -31,6 +31,7 @@ export interface SeriesWords {
 export async function runSeries(
   context: CommandContext,
   series: Series,
+  written: Written,
   { verb, rest = '' }: SeriesWords,
   isDryRun = false,
 ): Promise<Preview> {
@@ -42,8 +43,7 @@ export async function runSeries(
   }
   if (!preview.isExact) context.err(inexactText);
   if (isDryRun) return preview;
-  const written = new Written();
-  await apply(written).catch((error: unknown) => {
+  await apply(written).catch(async (error: unknown) => {
     const exitCode = error instanceof CliError ? error.exitCode : 1;
     const isNothing = written.editCount === 0 && !written.isUnanswered;
     const count = counted(written.editCount, 'znode');
@@ -51,7 +51,7 @@ export async function runSeries(
       ? [`Nothing was ${verb}. ${failureText(error)}`]
       : [
           failureText(error),
-          `Stopped after writing ${count}. ${takeBackText(context, written)}`,
+          `Stopped after writing ${count}. ${await undoOffer(context, written)}`,
           rest,
         ];
     throw new CliError(
@@ -63,14 +63,6 @@ export async function runSeries(
     );
   });
   return preview;
-}
-
-/** Returns the sentence with the command that takes the known transactions of a run back. */
-export function takeBackText({ client }: CommandContext, { zxids }: Written): string {
-  const [first, last] = [zxids[0], zxids.at(-1)];
-  if (first === undefined || last === undefined) return '';
-  const range = `${formatZxid(first)}..${formatZxid(last)}`;
-  return `To undo this: ${commandLine(['undo', range], { session: hex(client.sessionId) })}`;
 }
 
 /**

@@ -54,7 +54,7 @@ test('a copy or a move that would lose something writes nothing', async (t) => {
     assert.equal(shell.exitCode, 1);
   }
   assert.equal(await run('tree'), before);
-  assert.equal(await run('cp -r /l /new'), 'Copied 2 znodes to /new.\n');
+  assert.match(await run('cp -r /l /new'), /^Copied 2 znodes to \/new\.\nTo undo this: .*\n$/);
 });
 
 /**

@@ -1,15 +1,16 @@
 import { counted } from '@meerkat/api/text';
-import { CliError, type CommandContext, checkPath, noOptions } from '@meerkat/shell';
-import { type LiveTree, type Preview, planCopy, planMove } from '@meerkat/subtree';
+import { CliError, type CommandContext, checkPath } from '@meerkat/shell';
+import { type LiveTree, type Preview, planCopy, planMove, Written } from '@meerkat/subtree';
 import type { FriendlyCommand } from '../base/friendly-command.ts';
 import { reportEphemerals } from '../base/read-subtree.ts';
 import { runSeries, totalOf } from '../base/run-series.ts';
+import { messageOf, messageOption, undoOffer } from '../base/undo-offer.ts';
 
 export const cpCommand: FriendlyCommand = {
   name: 'cp',
   summary: 'copy a znode, or with -r a subtree, to a new path',
-  syntax: '[-r] path new-path',
-  options: { options: [{ name: 'r', description: 'Copy the descendants too' }] },
+  syntax: '[-r] [-m message] path new-path',
+  options: { options: [{ name: 'r', description: 'Copy the descendants too' }, messageOption] },
   argsMin: 2,
   operands: ['path', 'path'],
   async run({ args: [, from = '', to = ''], options }, context) {
@@ -19,21 +20,25 @@ export const cpCommand: FriendlyCommand = {
     const plan = (tree: LiveTree) => planCopy(tree, from, to);
     const series = { plan, total: await totalOf(context, from) };
     const words = { verb: 'copied', rest: `Or delete ${to}, and copy again.` };
-    report('Copied', await runSeries(context, series, words), to, context);
+    const written = new Written('copy', messageOf({ options }));
+    report('Copied', await runSeries(context, series, written, words), to, context);
+    context.err(await undoOffer(context, written));
   },
 };
 
 export const mvCommand: FriendlyCommand = {
   name: 'mv',
   summary: 'move a subtree to a new path, in one transaction',
-  syntax: 'path new-path',
-  options: noOptions,
+  syntax: '[-m message] path new-path',
+  options: { options: [messageOption] },
   argsMin: 2,
   operands: ['path', 'path'],
-  async run({ args: [, from = '', to = ''] }, context) {
+  async run({ args: [, from = '', to = ''], options }, context) {
     await checkPaths(from, to, context);
     const plan = (tree: LiveTree) => planMove(tree, from, to);
-    report('Moved', await runSeries(context, { plan }, { verb: 'moved' }), to, context);
+    const written = new Written('move', messageOf({ options }));
+    report('Moved', await runSeries(context, { plan }, written, { verb: 'moved' }), to, context);
+    context.err(await undoOffer(context, written));
   },
 };
 

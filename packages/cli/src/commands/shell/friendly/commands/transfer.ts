@@ -11,12 +11,14 @@ import {
   noCounts,
   parseExport,
   planImport,
+  Written,
 } from '@meerkat/subtree';
 import { ownerOf } from '../../../../machine/file-owner.ts';
 import { asUser } from '../../../../machine/service-user.ts';
 import type { FriendlyCommand } from '../base/friendly-command.ts';
 import { readSubtree, reportEphemerals } from '../base/read-subtree.ts';
 import { runSeries } from '../base/run-series.ts';
+import { messageOf, messageOption, undoOffer } from '../base/undo-offer.ts';
 
 export const exportCommand: FriendlyCommand = {
   name: 'export',
@@ -73,12 +75,13 @@ async function writeNewFile(
 export const importCommand: FriendlyCommand = {
   name: 'import',
   summary: 'create the znodes of an export at a path',
-  syntax: '[-n] [-f] [-open] path file',
+  syntax: '[-n] [-f] [-open] [-m message] path file',
   options: {
     options: [
       { name: 'n', description: 'Only list the changes' },
       { name: 'f', description: 'Replace the data of existing znodes' },
       { name: 'open', description: 'Ignore the ACLs: new znodes are open to every client' },
+      messageOption,
     ],
   },
   argsMin: 2,
@@ -90,7 +93,8 @@ export const importCommand: FriendlyCommand = {
     const plan = (tree: LiveTree) => planImport(tree, root, parseExport(text), flags);
     const words = { verb: 'written', rest: 'To write the rest, run the command again.' };
     const isDryRun = options.has('n');
-    const preview = await runSeries(context, { plan }, words, isDryRun);
+    const written = new Written('import', messageOf({ options }));
+    const preview = await runSeries(context, { plan }, written, words, isDryRun);
     const { counts, paths } = preview;
     if (isDryRun) {
       for (const path of paths.set) context.out(`change ${path}`);
@@ -98,6 +102,7 @@ export const importCommand: FriendlyCommand = {
     }
     const numbers = `${counts.create} new, ${counts.set} changed and ${preview.noteCount('unchanged')} unchanged`;
     context.err(`${isDryRun ? 'Would import' : 'Imported'} ${numbers} znodes.`);
+    if (written.zxids.length > 0) context.err(await undoOffer(context, written));
   },
 };
 
