@@ -3,7 +3,10 @@ import { readFileSync } from 'node:fs';
 import { basename, join } from 'node:path';
 import { fileURLToPath } from 'node:url';
 import { gzipSync } from 'node:zlib';
+import { minify } from '@swc/core';
 import { build } from 'esbuild';
+import { chinese } from '#packages/console/src/language/chinese.ts';
+import { keyOf } from '#packages/console/src/language/text-key.ts';
 import { replaceFiles } from '../shared/built-files.mjs';
 import { root } from '../shared/set-up.mjs';
 import { kilobytes, licenses, pageOptions } from './static-files.mjs';
@@ -27,6 +30,33 @@ const linesOnly = {
 };
 
 /**
+ * Replaces the English texts in the table of translations by their short keys.
+ * @type {import('esbuild').Plugin}
+ */
+const shortKeys = {
+  name: 'short-keys',
+  setup: (builder) =>
+    builder.onLoad({ filter: /[\\/]chinese\.ts$/ }, () => {
+      const table = new Map();
+      for (const [english, translated] of Object.entries(chinese)) {
+        if (table.has(keyOf(english)))
+          throw new Error(`Cannot build the console: reword "${english}", whose key is taken`);
+        table.set(keyOf(english), translated);
+      }
+      return { contents: `export const chinese = ${JSON.stringify(Object.fromEntries(table))}` };
+    }),
+};
+
+/**
+ * Minifies the main script again, because SWC inlines functions and esbuild does not.
+ * @param {import('esbuild').OutputFile} file
+ */
+async function minified({ path, contents, text }) {
+  if (basename(path) !== 'console.js') return { path, contents };
+  return { path, contents: Buffer.from((await minify(text, { module: true })).code) };
+}
+
+/**
  * Builds the console into `outdir`.
  * @param {string} outdir
  * @param {number} budgetBytes for all files together, compressed with gzip
@@ -42,9 +72,10 @@ export async function buildConsole(outdir = join(folder, 'dist', 'static'), budg
       { in: 'src/styles/console.css', out: 'console' },
     ],
     outdir,
-    plugins: [linesOnly],
+    plugins: [linesOnly, shortKeys],
   });
-  const files = [...outputFiles, { path: join(outdir, 'licenses.txt'), contents: licenses() }];
+  const built = await Promise.all(outputFiles.map(minified));
+  const files = [...built, { path: join(outdir, 'licenses.txt'), contents: licenses() }];
   const sizes = files.map(({ path, contents }) => ({
     name: basename(path),
     bytes: gzipSync(contents).length,

@@ -1,6 +1,7 @@
 import type { Language } from '@meerkat/api/text';
 import { Store } from '../base/store.ts';
 import type { chinese } from './chinese.ts';
+import { keyOf } from './text-key.ts';
 
 /** An English text of the console. The compiler accepts only texts that have a translation. */
 export type Text = keyof typeof chinese;
@@ -19,7 +20,8 @@ type Values<T> = [Placeholders<T>] extends [never]
 /** The language in use. */
 export const language = new Store<Language>('en');
 
-let translations: Readonly<Record<Text, string>> | undefined;
+/** By `keyOf`, which the build applies to the keys of `chinese`. */
+let translations: Readonly<Record<string, string>> | undefined;
 
 /**
  * Translates `text` and fills its placeholders: `{count}` is a value, and `{count|child|children}`
@@ -27,7 +29,7 @@ let translations: Readonly<Record<Text, string>> | undefined;
  */
 export function t<T extends Text>(text: T, ...[values]: Values<T>): string {
   const byName: Readonly<Record<string, string | number>> = values ?? {};
-  return (translations?.[text] ?? text).replace(/\{([^}]+)\}/g, (_, placeholder: string) => {
+  return (translations?.[keyOf(text)] ?? text).replace(/\{([^}]+)\}/g, (_, placeholder: string) => {
     const [name = '', singular, plural] = placeholder.split('|');
     const value = byName[name] ?? '';
     return (value === 1 ? singular : plural) ?? value.toLocaleString('en');
