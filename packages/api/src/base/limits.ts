@@ -8,6 +8,10 @@ export const apiLimits = {
   multiOperationsMax: 1000,
   /** Znodes that a recursive delete removes without `inParts`. */
   deletedZnodesMax: 100_000,
+  /** Length of the body of an import, bytes. */
+  importBytesMax: 16_777_216,
+  /** Znodes in an import. */
+  importZnodesMax: 100_000,
   /** Changes in a page. */
   changesPageMax: 1000,
   /** Paths that a preview or a report lists of each kind. The others are only counted. */

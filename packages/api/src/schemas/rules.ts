@@ -23,16 +23,20 @@ export const Rule = Type.Object({
 });
 export type Rule = Static<typeof Rule>;
 
+const expected = Type.Optional(
+  nullable(Rule, 'The rule of this kind that the client must have now; null for none'),
+);
+
 /** The body of `POST /rules`. */
 export const RuleBody = Type.Object(
-  { ...Rule.properties, durationMs: positive('Of block, in place of `untilMs`'), dryRun },
+  { ...Rule.properties, durationMs: positive('Of block, in place of `untilMs`'), expected, dryRun },
   noOtherFields,
 );
 export type RuleBody = Static<typeof RuleBody>;
 
 /** The body of `POST /rules/remove`. */
 export const RuleRemoval = Type.Object(
-  { client: Rule.properties.client, kind: Type.Optional(Rule.properties.kind), dryRun },
+  { client: Rule.properties.client, kind: Type.Optional(Rule.properties.kind), expected, dryRun },
   noOtherFields,
 );
 export type RuleRemoval = Static<typeof RuleRemoval>;

@@ -15,7 +15,9 @@ import { AclEntry, Encoding, ZnodeStat } from './znodes.ts';
 // A list of types, since a validator that coerces turns null into '' in a union.
 const data = Type.Unsafe<string | null>({ type: ['string', 'null'] });
 
-/** The headers that say which state a write expects. One of them is required. */
+const expectedField = '(czxid=0x[0-9a-f]{1,16}|a?version=-?[0-9]{1,10})';
+
+/** The headers that say which state a write expects. One of the first two is required. */
 export const Conditions = Type.Object({
   'if-match': Type.Optional(
     Type.String({
@@ -24,6 +26,14 @@ export const Conditions = Type.Object({
     }),
   ),
   'if-none-match': Type.Optional(Type.Literal('*', { description: 'Creates the znode' })),
+  'meerkat-expect': Type.Optional(
+    Type.String({
+      pattern: `^${expectedField}(, *${expectedField}){0,2}$`,
+      description:
+        'Fields that the stat must have, as in "czxid=0x1a, aversion=0, version=3". ' +
+        "For a new znode, it is the parent's stat",
+    }),
+  ),
 });
 
 /** The JSON body of `PUT /znodes/{path}`. */

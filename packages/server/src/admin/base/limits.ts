@@ -1,3 +1,5 @@
+import { apiLimits } from '@meerkat/api/transfer';
+
 /** The limits of the admin thread. */
 export const adminLimits = {
   /** Size of the heap. A thread that needs more is replaced by a new one. */
@@ -118,9 +120,9 @@ export const adminLimits = {
   /** Time between two reports of the progress of an undo, ms. */
   progressMs: 100,
   /** Length of the body of an import. */
-  importBytesMax: 16_777_216,
+  importBytesMax: apiLimits.importBytesMax,
   /** Number of znodes in an import. */
-  importZnodesMax: 100_000,
+  importZnodesMax: apiLimits.importZnodesMax,
   /** Number of event streams. More are answered with 429. */
   streamsMax: 64,
   /** The same for one address. */

@@ -1,4 +1,4 @@
-import { timingSafeEqual } from 'node:crypto';
+import { hash, timingSafeEqual } from 'node:crypto';
 import type { FastifyRequest } from 'fastify';
 import { ApiError } from '../base/api-error.ts';
 import { isLoopback, type Visitor } from '../base/visitor.ts';
@@ -40,6 +40,17 @@ export class Identities {
     if (credential === null && peer.ids.length === 1) return peer;
     const ids = await this.#admin.main.ask('identify', peer, credential);
     return { ...peer, ids, ...(credential !== null && { scheme: credential.scheme }) };
+  }
+
+  /**
+   * Returns a text that changes with each sign-in, its end, the certificate and the local key. It
+   * reveals no password, and stays the same across restarts and members while nobody is signed in.
+   */
+  tagOf(request: FastifyRequest): string {
+    const peer = visitorOf(request.raw);
+    const token = this.signIns.find(tokenOf(request), peer) && tokenOf(request);
+    const schemes = request.visitor.ids.map(({ scheme }) => scheme);
+    return hash('sha256', JSON.stringify([token, peer.ids.slice(1), schemes]), 'base64url');
   }
 
   /** Returns the credential that a connection needs to get the identities of a request. */

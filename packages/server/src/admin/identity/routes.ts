@@ -1,5 +1,6 @@
 import { ServerLabel, SignInBody, SignInState } from '@meerkat/api';
 import type { FastifyRequest } from 'fastify';
+import { ApiError } from '../base/api-error.ts';
 import type { Admin } from '../channel/admin.ts';
 import type { Api } from '../http/api.ts';
 import { visitorOf } from '../listener/visitors.ts';
@@ -7,11 +8,19 @@ import { cookieName, type Identities, tokenOf } from './identities.ts';
 
 /**
  * Adds the identities to the visitors of all routes of `api`, and adds `/sign-in` and `/server`.
+ * Each answer names its visitor in `Meerkat-Visitor`. A page sends that header back, so that it
+ * neither reads nor writes as whoever has signed in since.
  */
 export function signInRoutes(api: Api, { main, settings }: Admin, identities: Identities): void {
   const { signIns } = identities;
-  api.addHook('onRequest', async (request) => {
+  api.addHook('onRequest', async (request, reply) => {
     request.visitor = await identities.identify(request);
+    const tag = identities.tagOf(request);
+    reply.header('Meerkat-Visitor', tag);
+    if ((request.headers['meerkat-visitor'] ?? tag) !== tag) {
+      const message = 'The request was made for another visitor.';
+      throw new ApiError('OTHERVISITOR', message, 'Load the page again.', { status: 409 });
+    }
   });
   api.get('/server', { schema: schemas.server }, async () => ({
     clusterName: settings.clusterName,

@@ -1,4 +1,5 @@
 import { setTimeout as delay } from 'node:timers/promises';
+import { isDeepStrictEqual } from 'node:util';
 import { type LaxMember, noOtherFields, RuleBody, RuleList, RuleRemoval } from '@meerkat/api';
 import type { Rule } from '@meerkat/engine';
 import type { FastifyRequest } from 'fastify';
@@ -55,7 +56,9 @@ export function ruleRoutes(
     await requireWriter(admin, request);
     const met = operation === 'setRule' && (await meet(request.body));
     const { dryRun = false } = request.body;
-    const { rules, isChange } = await sessions.run(request, (zk) => editRules(zk, edit, dryRun));
+    const { rules, isChange } = await sessions.run(request, (zk) =>
+      editRules(zk, (present) => edit(withExpected(present, request.body)), dryRun),
+    );
     if (dryRun) {
       return {
         ...(await list(request.visitor)),
@@ -81,9 +84,18 @@ export function ruleRoutes(
   );
 }
 
+/** Returns `rules`. @throws ApiError BADVERSION unless they have the expected rule of the client */
+function withExpected(rules: readonly Rule[], body: RuleRemoval): readonly Rule[] {
+  const { client, kind, expected } = body;
+  const present = rules.find((rule) => rule.client === client && rule.kind === (kind ?? rule.kind));
+  if (expected === undefined || isDeepStrictEqual(present ?? null, expected)) return rules;
+  const hint = 'Nothing is written. Look at the rules again.';
+  throw new ApiError('BADVERSION', `The rule of ${client} has changed.`, hint);
+}
+
 /** The result is validated with the table. A limit keeps the rate that it does not name. */
 function ruleOf(body: RuleBody, rules: readonly Rule[]): Rule {
-  const { durationMs, dryRun: _, ...rule } = body;
+  const { durationMs, dryRun: _, expected: _expected, ...rule } = body;
   const lists = rule.kind === 'confine' && { write: [], read: [] };
   const end = durationMs !== undefined && { untilMs: Date.now() + durationMs };
   const { kind, client } = rule;

@@ -1,23 +1,28 @@
 import type { AclBody } from '@meerkat/api';
 import { type Acl, BadVersionError, type Stat, type ZooKeeper } from '@meerkat/client';
-import { Perms } from '@meerkat/protocol';
+import { type Expectation, Perms } from '@meerkat/protocol';
 import { ApiError } from '../base/api-error.ts';
+import { requireStat } from './expected-znode.ts';
 import { aclOf, requireHashes } from './write-arguments.ts';
+
+type AclEdit = AclBody & { readonly version: number; readonly expect: Expectation | undefined };
 
 /**
  * Sets an ACL that a visitor has read with masked hashes, and edited.
  *
  * @param version the expected `aversion`; -1 for any
+ * @param expect the further conditions for the znode
  * @param grantedBy returns the visitor's permissions in an ACL
  * @throws ApiError, and the errors of the client
  */
 export async function replaceAcl(
   zk: ZooKeeper,
   path: string,
-  { version, acl: entries, lockOut }: AclBody & { readonly version: number },
+  { version, expect, acl: entries, lockOut }: AclEdit,
   grantedBy: (acl: Acl) => Promise<number>,
 ): Promise<Stat> {
-  const { acl: stored, stat } = await zk.getAcl(path);
+  const [, { acl: stored, stat }] = await Promise.all([zk.sync(), zk.getAcl(path)]);
+  requireStat(path, stat, expect ?? {});
   if (version !== -1 && version !== stat.aversion)
     throw new BadVersionError({ action: 'set the ACL of', path });
   const acl = requireHashes(withHashes(aclOf(entries), stored), stored);
@@ -28,7 +33,9 @@ export async function replaceAcl(
     const hint = 'Give yourself the permissions r and a, or send "lockOut": true.';
     throw new ApiError('LOCKOUT', message, hint, { status: 409 });
   }
-  return zk.setAcl(path, acl, { version: stat.aversion });
+  // The hashes and the permissions above are those of this znode, not of a successor.
+  const czxid = Number(stat.czxid);
+  return zk.setAcl(path, acl, { version: stat.aversion, expect: { ...expect, czxid } });
 }
 
 /** The entries of a user with several passwords can only be told apart by their order. */

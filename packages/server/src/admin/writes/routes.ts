@@ -19,6 +19,7 @@ import { badContentType } from '../listener/request-rules.ts';
 import { bytesType } from '../znodes/routes.ts';
 import { statOf } from '../znodes/stats.ts';
 import { validPath } from '../znodes/znode-errors.ts';
+import { conditionBytes, createExpected, expectationOf, setExpected } from './expected-znode.ts';
 import { replaceAcl } from './replace-acl.ts';
 import {
   createOptionsOf,
@@ -71,24 +72,38 @@ function putRoute(
   api.put('/znodes/*', { schema, onRequest, bodyLimit: jsonBytesMax }, async (request, reply) => {
     const path = validPath(`/${request.params['*']}`);
     const { data, fields } = contentOf(request.body);
-    if ((data?.length ?? 0) + Buffer.byteLength(path) + requestFieldsBytes > requestBytesMax) {
+    const requestBytes = (data?.length ?? 0) + Buffer.byteLength(path) + requestFieldsBytes;
+    if (requestBytes > requestBytesMax) {
       const message = `The data and the path do not fit into a request of ${requestBytesMax} bytes.`;
       throw new ApiError('TOOLARGE', message, 'Store less, or raise jute.maxbuffer.');
     }
     const { 'if-match': ifMatch, 'if-none-match': ifNoneMatch } = request.headers;
+    const expect = expectationOf(request.headers);
     if (ifNoneMatch === '*') {
       if (ifMatch !== undefined) {
         const message = 'If-Match and If-None-Match contradict each other.';
         throw new ApiError('BADARGUMENTS', message, 'Send only one of them.');
       }
       const options = createOptionsOf(fields);
-      const created = await sessions.run(request, (zk) => zk.createWithStat(path, data, options));
+      const created = await sessions.run(request, (zk) =>
+        expect === undefined
+          ? zk.createWithStat(path, data, options)
+          : createExpected(zk, { path, data, ...options, expect }),
+      );
       reply.code(201).header('ETag', '"0"');
       return { path: created.path, stat: statOf(created.stat) };
     }
     const version = expectedVersion(ifMatch);
     refuseCreateOptions(fields);
-    const stat = await sessions.run(request, (zk) => zk.setData(path, data, { version }));
+    const stat = await sessions.run(request, (zk) =>
+      expect === undefined
+        ? zk.setData(path, data, { version })
+        : setExpected(
+            zk,
+            { path, data, version, expect },
+            requestBytes + conditionBytes <= requestBytesMax,
+          ),
+    );
     reply.header('ETag', `"${stat.version}"`);
     return { path, stat: statOf(stat) };
   });
@@ -111,13 +126,14 @@ function aclRoute(api: Api, { main }: Admin, { sessions, onRequest }: WriteParts
     description: 'If-Match has the version of the ACL: aversion in the stat.',
     params: ZnodeParams,
     querystring: noQuery,
-    headers: Type.Pick(Conditions, ['if-match']),
+    headers: Type.Omit(Conditions, ['if-none-match']),
     body: AclBody,
     response: { 200: Written },
   };
   api.put('/acls/*', { schema, onRequest }, async (request) => {
     const path = validPath(`/${request.params['*']}`);
-    const edit = { ...request.body, version: expectedVersion(request.headers['if-match']) };
+    const version = expectedVersion(request.headers['if-match']);
+    const edit = { ...request.body, version, expect: expectationOf(request.headers) };
     const stat = await sessions.run(request, (zk) =>
       replaceAcl(zk, path, edit, (acl) => main.ask('grantedBy', request.visitor, acl)),
     );
