@@ -12,6 +12,8 @@ import { chromiumPath } from './peers.ts';
 import { patienceMs } from './until.ts';
 
 let browser: Promise<Browser> | undefined;
+/** The pages in which a test expects a dialog. */
+const askedPages = new WeakSet<Page>();
 after(async () => (await browser)?.close());
 
 /**
@@ -34,6 +36,8 @@ export async function openPage(
   const problems: string[] = [];
   context.on('weberror', (event) => problems.push(String(event.error().stack)));
   context.on('dialog', (dialog) => {
+    const page = dialog.page();
+    if (page !== null && askedPages.has(page)) return;
     problems.push(`dialog: ${dialog.message()}`);
     void dialog.dismiss();
   });
@@ -47,6 +51,21 @@ export async function openPage(
   const page = await context.newPage();
   await page.goto(url);
   return page;
+}
+
+/** Answers the dialog of the browser that `act` opens. Returns its type and its message. */
+export async function answerDialog(
+  page: Page,
+  answer: 'accept' | 'dismiss',
+  act: () => Promise<unknown>,
+): Promise<string> {
+  askedPages.add(page);
+  const answered = page.waitForEvent('dialog').then(async (dialog) => {
+    await dialog[answer]();
+    return `${dialog.type()}: ${dialog.message()}`;
+  });
+  const [question] = await Promise.all([answered, act()]).finally(() => askedPages.delete(page));
+  return question;
 }
 
 /** Waits until `text` is visible in `scope`. A failure includes the text of the page. */

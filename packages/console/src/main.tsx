@@ -5,16 +5,21 @@ import { languagePreference } from './base/preferences.ts';
 import { escapeDirectionControls } from './base/text-direction.ts';
 import { followTheme } from './base/theme.ts';
 import { followLocalKey } from './data/local-key.ts';
+import { followOtherWindows, hasVisitEnded } from './data/visitor.ts';
 import { chooseLanguage } from './language/choose-language.ts';
 import { language, setLanguage } from './language/translate.ts';
 
 escapeDirectionControls();
 followLocalKey();
+followOtherWindows();
 followTheme();
 languagePreference.subscribe(() => void applyLanguage());
-void applyLanguage().finally(() =>
-  render(<App />, document.getElementById('console') ?? document.body),
-);
+hasVisitEnded.subscribe(show);
+void applyLanguage().finally(show);
+
+function show(): void {
+  render(hasVisitEnded.value ? null : <App />, document.getElementById('console') ?? document.body);
+}
 
 async function applyLanguage(): Promise<void> {
   await setLanguage(chooseLanguage([languagePreference.value, ...navigator.languages]));

@@ -34,7 +34,7 @@ peerTest('the console does only what the user has confirmed', ['chromium'], asyn
       globalThis.fetch = (url, options) => (options.method && sent++, form(url, options));
     }`);
     await act();
-    // A save reads the znode first.
+    // A request that the page has begun is counted before these two have ended.
     for (const _ of [1, 2])
       await page.evaluate('plainFetch("../api/v1/znodes/").then((r) => r.text())');
     return page.evaluate('sent');
@@ -148,7 +148,7 @@ peerTest('the console does only what the user has confirmed', ['chromium'], asyn
     await button(page, 'Edit the ACL').click();
     await dialog.getByRole('textbox').fill('digest:bob:secret:cdrwa');
     await button(dialog, 'Save').click();
-    await see(dialog, 'a digest entry has no hash');
+    await see(dialog, 'The entry of bob has no hash.');
     assert.equal((await zk.getAcl('/acl')).stat.aversion, 0);
     const acl = [{ scheme: 'digest', id: 'bob:secret', permissions: 'r' }];
     const headers = { ...asSuperuser, 'if-none-match': '*' };

@@ -2,7 +2,7 @@ import assert from 'node:assert/strict';
 import { connect, creatorAllAcl } from '@meerkat/client';
 import { ownServer } from '../../support/admin/own-server.ts';
 import { button, openPage, row, see } from '../../support/browser.ts';
-import { visit } from '../../support/console/console-page.ts';
+import { signOut, visit } from '../../support/console/console-page.ts';
 import { peerTest } from '../../support/peers.ts';
 
 peerTest('the link of npm start signs its account in', ['chromium'], async (suite) => {
@@ -64,9 +64,7 @@ peerTest('the link of npm start signs its account in', ['chromium'], async (suit
   });
 
   await suite.test('the sign-out forgets the key', async () => {
-    await button(page, user).click();
-    await button(dialog, 'Sign out').click();
-    await dialog.waitFor({ state: 'detached' });
+    await signOut(page);
     await page.reload();
     await visit(page, 'tree?path=/secret');
     await see(page, 'You cannot read');

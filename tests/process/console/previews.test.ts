@@ -32,7 +32,8 @@ peerTest('a change in the console does what its preview said', ['chromium'], asy
   const outdated = 'The znodes have changed since the preview, so nothing is written.';
 
   await suite.test('a deletion whose last write is forbidden deletes nothing', async () => {
-    await zk.create('/prod', '', { acl: [...readAcl, ...creatorAllAcl] });
+    // The console cannot read this parent, so only the server knows its permissions.
+    await zk.create('/prod', '', { acl: creatorAllAcl });
     await createTasks(zk, '/prod/q', 3000);
     await confirmDeletion(await openAction(page, '/prod/q', 'Delete'));
     await see(dialog, /You have no permission.*Nothing is written/);

@@ -24,7 +24,7 @@ peerTest('the console shows the tree of the past', ['chromium'], async (suite) =
     await page.getByRole('link', { name: 'The tree before' }).click();
     await see(page, 'Version 1');
     await see(page, 'second rates');
-    assert.equal(await button(page, 'Export').count(), 0);
+    assert.equal(await button(page, 'Edit').count(), 0);
     await button(page, 'One change back').click();
     await see(page, 'first rates');
   });

@@ -17,13 +17,19 @@ export async function signIn(page: Page, user: string, password: string): Promis
   const dialog = page.getByRole('dialog');
   await dialog.getByLabel('User').fill(user);
   await dialog.getByLabel('Password').fill(password);
-  await button(dialog, 'Sign in').click();
-  await dialog.waitFor({ state: 'detached' });
+  await Promise.all([page.waitForEvent('load'), button(dialog, 'Sign in').click()]);
   await see(page.getByRole('banner'), user);
+}
+
+/** Signs out through the top bar, and waits until the console is loaded again. */
+export async function signOut(page: Page): Promise<void> {
+  await page.locator('.access > .quiet').click();
+  await Promise.all([page.waitForEvent('load'), button(page, 'Sign out').click()]);
+  await button(page, 'Sign in').first().waitFor();
 }
 
 /** Waits until the panel of a znode has its actions. */
 export async function untilOpen(page: Page, path: string): Promise<void> {
   await page.getByRole('heading', { name: path, exact: true }).waitFor();
-  await button(page, 'Export').waitFor();
+  await button(page, 'Import').waitFor();
 }

@@ -3,7 +3,7 @@ import { laxMemberText, ruleText } from '@meerkat/api/text';
 import { useContext, useState } from 'preact/hooks';
 import { limits } from '../base/limits.ts';
 import { useWriteButton, Visit } from '../data/access.ts';
-import { getJson, send } from '../data/request.ts';
+import { getJson, RequestError, send } from '../data/request.ts';
 import { useQuery } from '../data/use-query.ts';
 import { language, t } from '../language/translate.ts';
 import { Button, Choice } from '../widgets/buttons.tsx';
@@ -50,12 +50,12 @@ export function Rules() {
 }
 
 function columnsOf(nowMs: number, isSuperuser: boolean): Column<Rule>[] {
-  const removal = ({ kind, client }: Rule) => (
+  const removal = (rule: Rule) => (
     <ConfirmedButton
       text={t('Remove rule')}
-      onConfirm={() => send('POST', '/rules/remove', { kind, client })}
+      onConfirm={() => sendRule('/rules/remove', { kind: rule.kind, client: rule.client }, rule)}
     >
-      {t('The rule no longer applies to {client}.', { client })}
+      {t('The rule no longer applies to {client}.', rule)}
     </ConfirmedButton>
   );
   return [
@@ -64,6 +64,14 @@ function columnsOf(nowMs: number, isSuperuser: boolean): Column<Rule>[] {
     { title: t('Effect'), cell: (rule) => ruleText(rule, nowMs, language.value) },
     ...(isSuperuser ? [{ title: t('Remove'), cell: removal }] : []),
   ];
+}
+
+/** Changes the rule of a client, unless that is no longer `expected`, the one that was shown. */
+async function sendRule(url: string, body: RuleBody, expected: Rule | null): Promise<void> {
+  await send('POST', url, { ...body, expected }).catch((error: unknown) => {
+    if (RequestError.of(error).body.code !== 'BADVERSION') throw error;
+    throw new Error(t('The rule of {client} has changed meanwhile, so nothing is written.', body));
+  });
 }
 
 /** The button with which a superuser adds a rule. */
@@ -93,9 +101,9 @@ function RuleDialog({ onClose }: { onClose: () => void }) {
   const shown = checked?.form === form ? checked : undefined;
   const submit = async () => {
     const body = ruleOf(kind, client, texts);
-    const warnings = shown ? undefined : await warningsOf(body);
-    if (warnings?.texts.length) return setChecked({ form, ...warnings });
-    await send('POST', '/rules', body);
+    const warnings = shown ?? (await warningsOf(body));
+    if (!shown && warnings.texts.length > 0) return setChecked({ form, ...warnings });
+    await sendRule('/rules', body, warnings.present).finally(() => setChecked(undefined));
     onClose();
   };
   const options = (['block', 'limit', 'confine'] as const).map(
@@ -137,15 +145,17 @@ function RuleDialog({ onClose }: { onClose: () => void }) {
 interface Warnings {
   readonly texts: readonly string[];
   readonly confirmText: string;
+  /** The rule that the new one replaces. */
+  readonly present: Rule | null;
 }
 
 async function warningsOf(body: RuleBody): Promise<Warnings> {
   const { kind, client } = body;
   const { connections } = await send<RuleList>('POST', '/rules', { ...body, dryRun: true });
   const { rules, nowMs } = await getJson<RuleList>('/rules');
+  const present = rules.find((rule) => rule.kind === kind && rule.client === client) ?? null;
   // A limit loses nothing: it keeps the other rate.
-  const replaced = rules
-    .filter((rule) => kind !== 'limit' && rule.kind === kind && rule.client === client)
+  const replaced = (present && kind !== 'limit' ? [present] : [])
     .map((rule) => ruleText(rule, nowMs, language.value))
     .map((effect) =>
       t('This replaces the present rule of {client}: {effect}.', { client, effect }),
@@ -153,8 +163,9 @@ async function warningsOf(body: RuleBody): Promise<Warnings> {
   const isBlock = kind === 'block';
   const texts =
     isBlock || connections === 0 ? [sessionsWarning(client, connections), ...replaced] : replaced;
-  if (isBlock) return { texts, confirmText: t('Block and end its sessions') };
-  return { texts, confirmText: replaced.length > 0 ? t('Replace the rule') : t('Add it anyway') };
+  if (isBlock) return { texts, present, confirmText: t('Block and end its sessions') };
+  const confirmText = replaced.length > 0 ? t('Replace the rule') : t('Add it anyway');
+  return { texts, present, confirmText };
 }
 
 function sessionsWarning(client: string, count: number | undefined): string {

@@ -7,6 +7,13 @@ export function decode({ data, encoding }: ZnodeData): Uint8Array<ArrayBuffer> {
   return Uint8Array.from(atob(data ?? ''), (character) => character.charCodeAt(0));
 }
 
+/** The bytes as text. A byte order mark is written as an escape, since it breaks many parsers. */
+export function visibleText(bytes: Uint8Array): string {
+  return new TextDecoder('utf-8', { ignoreBOM: true })
+    .decode(bytes)
+    .replaceAll('\ufeff', '\\ufeff');
+}
+
 /** The first bytes, 16 in a line, with offset and printable characters. */
 export function hexDump(bytes: Uint8Array, bytesMax: number = limits.hexBytes): string {
   const hex = (value: number, digits: number) => value.toString(16).padStart(digits, '0');

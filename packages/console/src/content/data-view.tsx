@@ -10,7 +10,7 @@ import { t } from '../language/translate.ts';
 import { Choice } from '../widgets/buttons.tsx';
 import { Empty } from '../widgets/layout.tsx';
 import { Notice } from '../widgets/status.tsx';
-import { decode, gunzip, hexDump, isGzip } from './bytes.ts';
+import { decode, gunzip, hexDump, isGzip, visibleText } from './bytes.ts';
 import { Code } from './code.tsx';
 import { isJson } from './json.ts';
 
@@ -46,7 +46,7 @@ export function DataView({ data, encoding, actions }: ZnodeData & { actions: Com
         <div class="controls">{actions}</div>
       </div>
       {view === 'json' && <Code label={t('Data')} text={data} as="json" />}
-      {view === 'text' && <Code label={t('Data')} text={new TextDecoder().decode(bytes)} />}
+      {view === 'text' && <Code label={t('Data')} text={visibleText(bytes)} />}
       {view === 'protobuf' && <Code label={t('Data')} text={readable?.text ?? ''} as="json" />}
       {view === 'strings' && <Code label={t('Data')} text={readable?.text ?? ''} />}
       {view === 'hex' && <Hex bytes={bytes} />}

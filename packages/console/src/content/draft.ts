@@ -1,5 +1,6 @@
 import type { Znode } from '@meerkat/api';
 import { Store } from '../base/store.ts';
+import { warnBeforeLeaving } from '../data/visitor.ts';
 import { t } from '../language/translate.ts';
 import { toEditable } from './editable.ts';
 
@@ -8,7 +9,7 @@ export interface Draft {
   /** The znode as it was when the edit began. */
   readonly original: Znode;
   readonly text: string;
-  /** The znode as it was after a refused save. The next save replaces this version. */
+  /** The znode as it was after a refused save. The next save replaces this one. */
   readonly theirs?: Znode;
 }
 
@@ -29,7 +30,7 @@ export function discardDraft(): boolean {
   return true;
 }
 
-addEventListener('beforeunload', (event) => hasChanges() && event.preventDefault());
+warnBeforeLeaving(hasChanges);
 
 function hasChanges(): boolean {
   return draft.value !== undefined && draft.value.text !== toEditable(draft.value.original).text;

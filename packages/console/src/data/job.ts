@@ -7,6 +7,16 @@ import { getJson, RequestError, request } from './request.ts';
 /** The end of a job that the user has to know, but whose dialog is gone. */
 export const lateOutcome = new Store<RequestError | 'complete' | undefined>(undefined);
 
+/** A change of a subtree that is complete. */
+export interface WrittenChange {
+  readonly text: string;
+  /** In what way the result is not that of the preview. */
+  readonly warning?: string | undefined;
+}
+
+/** The last such change of this window, until the user closes its notice. */
+export const lastChange = new Store<WrittenChange | undefined>(undefined);
+
 /** Follows the long requests of one action on the server, and can cancel them. */
 export class Job {
   readonly #onProgress: (progress: JobProgress) => void;
@@ -44,8 +54,9 @@ export class Job {
     return true;
   }
 
-  /** Tells the user if a change is complete in spite of Cancel. */
-  onWritten(): void {
+  /** Tells the user that a change is complete, with a dialog if that is in spite of Cancel. */
+  onWritten(change?: WrittenChange): void {
+    lastChange.set(change);
     if (this.#stop === 'cancelled') lateOutcome.set('complete');
   }
 
@@ -77,11 +88,12 @@ export class Job {
  * @param previewAgain is called if the preview no longer describes the znodes
  */
 export async function failConfirmed(error: unknown, previewAgain: () => unknown): Promise<never> {
-  const { code = '', written } = RequestError.of(error).body;
+  const { code = '', written, changedPath: path } = RequestError.of(error).body;
   const isOutdated = ['BADVERSION', 'NOTEMPTY'].includes(code);
   if (isOutdated || written !== undefined) await previewAgain();
   if (!isOutdated || written !== undefined) throw error;
-  throw new Error(
-    t('The znodes have changed since the preview, so nothing is written. Check the new preview.'),
+  const text = t(
+    'The znodes have changed since the preview, so nothing is written. Check the new preview.',
   );
+  throw new Error(path ? `${text} ${t('The change is in `{path}`.', { path })}` : text);
 }

@@ -4,9 +4,9 @@ import { limits } from '../base/limits.ts';
 import { type Parameters, withQuery } from '../base/route.ts';
 import { Store } from '../base/store.ts';
 import { t } from '../language/translate.ts';
-import { localKey } from './local-key.ts';
+import { checkVisitor, visitorHeaders } from './visitor.ts';
 
-/** Counts the writes and sign-ins of this tab. All queries are repeated when it changes. */
+/** Counts the writes of this tab. All queries are repeated when it changes. */
 export const revision = new Store(0);
 
 /** Reads a URL that is relative to `/api/v1`. @throws RequestError */
@@ -36,16 +36,19 @@ export async function send<T>(
 }
 
 /** Sends a request and returns the text of its answer. @throws RequestError */
-export async function request(url: string, options: RequestInit = {}): Promise<string> {
+export async function request(
+  url: string,
+  options: Omit<RequestInit, 'headers'> & { headers?: Record<string, string> } = {},
+): Promise<string> {
   const fail = (): never => {
     const hint = options.method
       ? t('The change may have been made. Check this before you try again.')
       : t('Check that it runs, or open the console of another member.');
     throw new RequestError({ message: t('This member does not answer.'), hint }, 503);
   };
-  const headers = new Headers(options.headers);
-  if (localKey.value !== '') headers.set('meerkat-local-key', localKey.value);
+  const headers = { ...options.headers, ...visitorHeaders() };
   const response = await fetch(apiUrl(url), { cache: 'no-store', ...options, headers }).catch(fail);
+  checkVisitor(response);
   const text = await response.text().catch(fail);
   if (response.ok) return text;
   // An answer in another format comes from a proxy.

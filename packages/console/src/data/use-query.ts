@@ -24,7 +24,7 @@ export const loadingQueries = new Store(0);
 const empty = { receivedMs: 0, staleAtMs: Number.POSITIVE_INFINITY };
 
 /**
- * Reads `url` of the API, and again after each write or sign-in of this tab and after a temporary
+ * Reads `url` of the API, and again after each write of this tab and after a temporary
  * failure. Without a URL it reads nothing.
  * @param everyMs pause between an answer and the next request; by default there is only one
  * @param version reads again when this value changes, after the current request has ended

@@ -9,6 +9,7 @@ import { openDialog } from '../data/access.ts';
 import { loadingQueries, type Query } from '../data/use-query.ts';
 import { t } from '../language/translate.ts';
 import { Banners } from './banners.tsx';
+import { LastChange } from './last-change.tsx';
 import { screenLabels } from './screens.ts';
 import { SearchDialog } from './search-dialog.tsx';
 import { SettingsDialog } from './settings-dialog.tsx';
@@ -43,6 +44,7 @@ export function Frame(props: { cluster: Query<Cluster>; children: ComponentChild
         aria-label={t(screenLabels[route.value.screen].title)}
       >
         <Banners cluster={props.cluster} />
+        <LastChange />
         {props.children}
       </main>
       {dialog === 'search' && <SearchDialog onClose={close} />}

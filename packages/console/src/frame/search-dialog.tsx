@@ -22,7 +22,8 @@ interface Suggestion {
 export function SearchDialog({ onClose }: { onClose: () => void }) {
   const [text, setText] = useState('');
   const [chosen, setChosen] = useState(0);
-  const suggestions = useSuggestions(text.trim());
+  // A name can end with a blank.
+  const suggestions = useSuggestions(text.includes('/') ? text.trimStart() : text.trim());
   const active = suggestions[chosen];
   const type = (next: string) => {
     setText(next);

@@ -1,10 +1,11 @@
 import type { SignInState } from '@meerkat/api';
 import { useContext, useState } from 'preact/hooks';
 import { discardDraft } from '../content/draft.ts';
-import { changesAllowedUntilMs, hasOnlyCertificate, Visit } from '../data/access.ts';
+import { hasOnlyCertificate, Visit } from '../data/access.ts';
 import { localKey } from '../data/local-key.ts';
 import { send } from '../data/request.ts';
 import { useAction } from '../data/use-action.ts';
+import { changeVisitor } from '../data/visitor.ts';
 import { t } from '../language/translate.ts';
 import { Button, Choice } from '../widgets/buttons.tsx';
 import { CopyButton } from '../widgets/copy-button.tsx';
@@ -14,7 +15,7 @@ import { Field } from '../widgets/fields.tsx';
 import { Notice } from '../widgets/status.tsx';
 import { Prose } from '../widgets/values.tsx';
 
-/** Signs in with a credential of ZooKeeper, or signs out. Both return the tab to read-only mode. */
+/** Signs in with a credential of ZooKeeper, or signs out. Both load the console again. */
 export function SignInDialog({ onClose }: { onClose: () => void }) {
   const { visitor } = useContext(Visit);
   const schemes = visitor?.schemes ?? [];
@@ -22,17 +23,17 @@ export function SignInDialog({ onClose }: { onClose: () => void }) {
   const [user, setUser] = useState('');
   const [secret, setSecret] = useState('');
   const isDigest = scheme === 'digest';
-  const finish = () => {
-    changesAllowedUntilMs.set(0);
-    onClose();
-  };
   const auth = isDigest ? `${user}:${secret}` : secret;
+  const signIn = async () => {
+    if (!discardDraft()) return;
+    await changeVisitor(() => send('POST', '/sign-in', { scheme, auth }), { keepsAddress: true });
+  };
   return (
     <FormDialog
       title={t('Sign in')}
       submitText={t('Sign in')}
       canSubmit={(isDigest ? user : secret) !== ''}
-      onSubmit={() => send('POST', '/sign-in', { scheme, auth }).then(finish)}
+      onSubmit={signIn}
       onClose={onClose}
     >
       <p class="muted">
@@ -50,7 +51,7 @@ export function SignInDialog({ onClose }: { onClose: () => void }) {
           />
         </p>
       )}
-      {visitor && <SignedIn visitor={visitor} onSignedOut={finish} />}
+      {visitor && <SignedIn visitor={visitor} />}
       {schemes.length > 1 && (
         <Choice
           label={t('Scheme')}
@@ -78,15 +79,14 @@ export function SignInDialog({ onClose }: { onClose: () => void }) {
 }
 
 /** The present identities, with the button that signs out if that has an effect. */
-function SignedIn({ visitor, onSignedOut }: { visitor: SignInState; onSignedOut: () => void }) {
+function SignedIn({ visitor }: { visitor: SignInState }) {
   const { identity, superuser, certificate } = visitor;
   const signOut = useAction();
   const leave = async () => {
-    // The next user of this browser may not be allowed to read the edited value.
     if (!discardDraft()) return;
     // The key applies again after the sign-out of another identity.
-    if (!identity) localKey.set('');
-    await send('DELETE', '/sign-in').then(onSignedOut);
+    if (!identity) return localKey.set('');
+    await changeVisitor(() => send('DELETE', '/sign-in'), { keepsAddress: false });
   };
   return (
     <>

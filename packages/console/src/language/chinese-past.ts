@@ -39,4 +39,5 @@ export const pastTexts = {
   'It takes {count} transactions, so clients can see a part of it.':
     '需要 {count} 个事务，因此客户端可能看到部分结果。',
   'This is only a part of a deletion in {path}.': '这只是 {path} 中一次删除的一部分。',
+  'This member has no earlier change of `{path}`.': '此成员没有 `{path}` 更早的变更。',
 };

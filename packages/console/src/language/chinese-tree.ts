@@ -69,7 +69,6 @@ export const treeTexts = {
   'A digest entry has the hash of user:password, never the password.':
     'digest 条目填写的是 user:password 的哈希值，而不是密码本身。',
   'Lock me out': '放弃我的权限',
-  'The ACL has changed meanwhile. Cancel, and edit it again.': 'ACL 已被修改。请取消后重新编辑。',
 
   Edit: '编辑',
   Save: '保存',
@@ -80,8 +79,9 @@ export const treeTexts = {
   'Discard your changes to {path}?': '放弃对 {path} 的修改吗？',
   'This data is not plain text, so it is edited in base64.':
     '此数据不是纯文本，因此以 base64 形式编辑。',
-  '`{path}` changed {age} (version {theirs}; you edited version {yours}). Compare, then replace that version or cancel.':
-    '`{path}` {age}被修改（现为版本 {theirs}，你编辑的是版本 {yours}）。请先比较，再覆盖该版本或取消。',
+  '`{path}` changed {age} (version {theirs}; you edited version {yours}).':
+    '`{path}` {age}被修改（现为版本 {theirs}，你编辑的是版本 {yours}）。',
+  'Compare, then replace that version or cancel.': '请先比较，再覆盖该版本或取消。',
   'Replace version {version}': '覆盖版本 {version}',
   '… {count} equal lines': '… {count} 行相同',
   Original: '原始内容',
@@ -92,7 +92,6 @@ export const treeTexts = {
   'New child of {path}': '在 {path} 下新建节点',
   Create: '创建',
   Name: '名称',
-  'A name cannot contain a slash, or be “.” or “..”.': '名称不能包含斜杠，也不能是“.”或“..”。',
   Persistent: '持久',
   Sequential: '顺序',
   Container: '容器',
@@ -135,7 +134,6 @@ export const treeTexts = {
     '节点在预览之后已被修改，因此未写入任何内容。请查看新的预览。',
   conflict: '冲突',
   'Exported file': '导出的文件',
-  'The file is compressed with gzip. Unpack it first.': '该文件是 gzip 压缩文件，请先解压。',
   'Path of its root': '导入到的路径',
   'Replace the data of existing znodes': '覆盖现有节点的数据',
   'Ignore ACLs: new znodes are open to anyone': '忽略 ACL：新节点对任何人开放',
@@ -146,6 +144,8 @@ export const treeTexts = {
   'has no parent': '缺少父节点',
   'ACL is masked': 'ACL 已脱敏',
   reserved: '保留节点',
+  'would get more readers': '将有更多人可读',
+  'changed during the export': '导出期间被修改',
   '“{line}” is no entry yet: it needs a scheme, an id, and letters of cdrwa.':
     '“{line}”还不是有效的条目：需要认证方式、ID 以及 cdrwa 中的字母。',
   'A rule confines you to your subtrees.': '有规则将你限制在自己的子树内。',

@@ -3,6 +3,7 @@ import { clusterTexts } from './chinese-cluster.ts';
 import { frameTexts } from './chinese-frame.ts';
 import { pastTexts } from './chinese-past.ts';
 import { treeTexts } from './chinese-tree.ts';
+import { writeTexts } from './chinese-writes.ts';
 
 /** Simplified Chinese for each English text. Only browsers that need it load this module. */
 export const chinese = {
@@ -10,5 +11,6 @@ export const chinese = {
   ...clusterTexts,
   ...clientsTexts,
   ...treeTexts,
+  ...writeTexts,
   ...pastTexts,
 };

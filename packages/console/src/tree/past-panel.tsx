@@ -1,18 +1,20 @@
 import type { FormerZnode } from '@meerkat/api';
 import { route } from '../base/navigation.ts';
 import { ChangeList } from '../changes/change-list.tsx';
+import { AclTable } from '../content/acl.tsx';
 import { znodeUrl } from '../data/request.ts';
 import { useQuery } from '../data/use-query.ts';
 import { t } from '../language/translate.ts';
 import { Empty, Tabs } from '../widgets/layout.tsx';
 import { Loaded } from '../widgets/loaded.tsx';
-import { AclTable } from './acl.tsx';
+import { ExportButton, ExportState, useExport } from './actions/export.tsx';
 import { StatTable } from './stat.tsx';
 import { ReadOnlyData, Summary, tabLinks } from './znode-panel.tsx';
 
 /** A znode as it was after the transaction `zxid`. It cannot be changed. */
 export function PastPanel({ path, zxid }: { path: string; zxid: string }) {
   const query = useQuery<FormerZnode>(znodeUrl(path, { at: zxid }));
+  const exporting = useExport(path, zxid);
   const code = query.error?.body.code;
   if (code === 'NONODE') {
     return <Empty icon="search" title={t('`{path}` did not exist at that time.', { path })} />;
@@ -32,6 +34,10 @@ export function PastPanel({ path, zxid }: { path: string; zxid: string }) {
       {(znode) => (
         <div class="stack">
           <Summary znode={znode} />
+          <div class="controls">
+            <ExportButton {...exporting} />
+          </div>
+          <ExportState {...exporting} />
           <Tabs label={t('Views of the znode')} tabs={tabLinks(names, tab)} />
           {tab === 'data' && <ReadOnlyData znode={znode} />}
           {tab === 'stat' && <StatTable stat={znode.stat} />}

@@ -5,10 +5,13 @@ import { limits } from '../base/limits.ts';
 import { linkWith, navigate, route, setParameters } from '../base/navigation.ts';
 import { withQuery } from '../base/route.ts';
 import { zxidBefore } from '../base/zxids.ts';
+import { getJson } from '../data/request.ts';
+import { useAction } from '../data/use-action.ts';
 import { useQuery } from '../data/use-query.ts';
 import { formatMoment } from '../language/format.ts';
 import { t } from '../language/translate.ts';
 import { Button } from '../widgets/buttons.tsx';
+import { Failure } from '../widgets/failure.tsx';
 import { Icon } from '../widgets/icon.tsx';
 
 /** Sets the parameter `at`: the time or zxid of the tree. The right end is the present. */
@@ -55,7 +58,7 @@ export function TimeSlider({ path, point }: { path: string; point: PastPoint | u
           setMoved({ position: currentTarget.valueAsNumber, endMs, isPending: true })
         }
       />
-      <StepBack path={path} zxid={point?.zxid} />
+      <StepBack key={`${path} ${at}`} path={path} isPast={Boolean(at)} zxid={point?.zxid} />
       <Button icon="skip" disabled={!at} onClick={() => show(undefined)}>
         {t('Back to now')}
       </Button>
@@ -71,17 +74,24 @@ function show(at: string | undefined): void {
 }
 
 /** Goes to the state before the last change in the subtree at `path`. */
-function StepBack({ path, zxid }: { path: string; zxid: string | undefined }) {
-  const url = zxid && withQuery('/changes', { path, to: zxid, limit: 1 });
-  const query = useQuery<ChangesPage>(url);
-  const change = query.url === url ? query.data?.changes[0] : undefined;
+function StepBack(props: { path: string; isPast: boolean; zxid: string | undefined }) {
+  const { path, isPast, zxid } = props;
+  const url = isPast && !zxid ? undefined : withQuery('/changes', { path, to: zxid, limit: 1 });
+  const query = useQuery<ChangesPage>(isPast ? url : undefined);
+  const isFirst = query.url === url && query.data?.changes.length === 0;
+  const action = useAction();
+  // The last change is asked for at the press, because the present moves on.
+  const step = async () => {
+    const [change] = url ? (await getJson<ChangesPage>(url)).changes : [];
+    if (change) show(zxidBefore(change.zxid));
+    else throw new Error(t('This member has no earlier change of `{path}`.', { path }));
+  };
   return (
-    <Button
-      icon="previous"
-      disabled={!change}
-      onClick={() => change && show(zxidBefore(change.zxid))}
-    >
-      {t('One change back')}
-    </Button>
+    <>
+      <Button icon="previous" disabled={!url || isFirst} onClick={() => action.run(step)}>
+        {t('One change back')}
+      </Button>
+      <Failure error={action.error} />
+    </>
   );
 }

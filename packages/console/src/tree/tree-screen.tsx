@@ -1,7 +1,7 @@
 import type { PastPoint, Znode } from '@meerkat/api';
 import { isInSubtree, parentOf, znodeName } from '@meerkat/protocol';
 import { Fragment } from 'preact';
-import { useContext } from 'preact/hooks';
+import { useContext, useEffect, useState } from 'preact/hooks';
 import { navigate, route } from '../base/navigation.ts';
 import { normalisePath, pathsDownTo } from '../base/paths.ts';
 import { linkTo, withQuery } from '../base/route.ts';
@@ -18,6 +18,7 @@ import { Button } from '../widgets/buttons.tsx';
 import { CopyButton } from '../widgets/copy-button.tsx';
 import { Empty } from '../widgets/layout.tsx';
 import { Loaded } from '../widgets/loaded.tsx';
+import { ActionDialog, type DialogChoice } from './actions/action-dialog.tsx';
 import { OutlineView } from './outline/outline-view.tsx';
 import { PastPanel } from './past-panel.tsx';
 import { TimeSlider } from './time-slider.tsx';
@@ -54,18 +55,33 @@ export function TreeScreen() {
 function PresentZnode({ path }: { path: string }) {
   const query = useQuery<Znode>(znodeUrl(path), undefined, useChangeCount(path));
   const code = query.url === znodeUrl(path) ? query.error?.body.code : undefined;
+  const [opened, setOpened] = useState<{ choice: DialogChoice; znode: Znode }>();
+  const close = () => setOpened(undefined);
+  useEffect(() => close, [path]);
+  const lost = (code === 'NONODE' && 'missing') || (code === 'NOAUTH' && 'unreadable');
   const content = () => {
     if (code === 'NONODE') return <Missing path={path} />;
     if (code === 'NOAUTH') return <Forbidden path={path} />;
     if (query.error && query.url !== znodeUrl(path)) return null;
     return (
-      <Loaded query={query}>{(znode) => <ZnodePanel key={znode.path} znode={znode} />}</Loaded>
+      <Loaded query={query}>
+        {(znode) => (
+          <ZnodePanel
+            key={znode.path}
+            znode={znode}
+            onOpen={(choice) => setOpened({ choice, znode })}
+          />
+        )}
+      </Loaded>
     );
   };
   return (
     <div class="znode">
       <Breadcrumbs path={query.data?.path ?? path} />
       {content()}
+      {opened?.znode.path === path && (
+        <ActionDialog {...opened} present={lost || (query.data ?? opened.znode)} onClose={close} />
+      )}
     </div>
   );
 }

@@ -1,14 +1,15 @@
-import type { ChangesPage, FormerZnode, Znode, ZnodeAcl } from '@meerkat/api';
+import type { ChangesPage, FormerZnode, Znode } from '@meerkat/api';
 import { useServerNow } from '../base/clock.ts';
 import { linkWith, route } from '../base/navigation.ts';
 import { withQuery } from '../base/route.ts';
 import { useStore } from '../base/store.ts';
 import { ChangeList } from '../changes/change-list.tsx';
 import { useWatches, Watches } from '../clients/watches.tsx';
+import { AclSummary, AclTable, useAcl } from '../content/acl.tsx';
 import { decode } from '../content/bytes.ts';
 import { DataView } from '../content/data-view.tsx';
 import { draft } from '../content/draft.ts';
-import { znodeUrl } from '../data/request.ts';
+import { useWriteButton } from '../data/access.ts';
 import { useQuery } from '../data/use-query.ts';
 import { formatAge, formatBytes, formatNumber, formatUtc } from '../language/format.ts';
 import { t } from '../language/translate.ts';
@@ -18,8 +19,7 @@ import { Tabs } from '../widgets/layout.tsx';
 import { Loaded } from '../widgets/loaded.tsx';
 import { Badge } from '../widgets/status.tsx';
 import { SessionLink } from '../widgets/values.tsx';
-import { AclSummary, AclTable } from './acl.tsx';
-import { EditAcl } from './acl-dialog.tsx';
+import type { DialogChoice } from './actions/action-dialog.tsx';
 import { Actions } from './actions/actions.tsx';
 import { download } from './actions/download.ts';
 import { Editor } from './actions/editor.tsx';
@@ -35,14 +35,13 @@ const titles = {
 const names = Object.keys(titles) as (keyof typeof titles)[];
 
 /** A znode: its summary, its actions, and tabs for data, stat, ACL, watchers and changes. */
-export function ZnodePanel({ znode }: { znode: Znode }) {
+export function ZnodePanel(props: { znode: Znode; onOpen: (choice: DialogChoice) => void }) {
+  const { znode, onOpen } = props;
   const { path, stat } = znode;
   const tab = names.find((name) => name === route.value.parameters.tab) ?? 'data';
-  const acl = useQuery<ZnodeAcl>(
-    znodeUrl(path, { acl: true }),
-    undefined,
-    `${stat.czxid} ${stat.aversion}`,
-  );
+  const acl = useAcl(znode);
+  const shownAcl = acl.data?.acl;
+  const settingAcl = useWriteButton(znode.permissions.includes('a'));
   const isEditing = useStore(draft)?.original.path === path && tab === 'data';
   const watches = useWatches({ path });
   const count = watches.data?.total ? formatNumber(watches.data.total) : undefined;
@@ -52,7 +51,7 @@ export function ZnodePanel({ znode }: { znode: Znode }) {
   return (
     <div class="stack">
       <Summary znode={znode} />
-      {!isEditing && <Actions znode={znode} />}
+      {!isEditing && <Actions {...props} />}
       <Tabs label={t('Views of the znode')} tabs={tabs} />
       {tab === 'data' && <Data znode={znode} />}
       {tab === 'stat' && <StatTable stat={stat} />}
@@ -61,8 +60,18 @@ export function ZnodePanel({ znode }: { znode: Znode }) {
       {tab === 'changes' && (
         <ChangeList filter={{ path, exact: true }} version={`${stat.mzxid} ${stat.aversion}`} />
       )}
-      {(tab === 'data' || tab === 'acl') && acl.data && <AclSummary acl={acl.data.acl} />}
-      {tab === 'acl' && acl.data && <EditAcl key={path} znode={znode} shown={acl.data} />}
+      {(tab === 'data' || tab === 'acl') && shownAcl && <AclSummary acl={shownAcl} />}
+      {tab === 'acl' && shownAcl && (
+        <div class="controls">
+          <Button
+            {...settingAcl}
+            icon="locks"
+            onClick={() => onOpen({ name: 'acl', acl: shownAcl })}
+          >
+            {t('Edit the ACL')}
+          </Button>
+        </div>
+      )}
       {(tab === 'data' || tab === 'stat') && znode.quota && <QuotaView quota={znode.quota} />}
     </div>
   );

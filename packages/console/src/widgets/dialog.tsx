@@ -1,9 +1,10 @@
 import type { ComponentChildren } from 'preact';
-import { useEffect, useRef, useState } from 'preact/hooks';
+import { useEffect, useLayoutEffect, useRef, useState } from 'preact/hooks';
 import { useStore } from '../base/store.ts';
 import { useWriteButton } from '../data/access.ts';
 import { type Job, lateOutcome } from '../data/job.ts';
 import { useAction } from '../data/use-action.ts';
+import { warnBeforeLeaving } from '../data/visitor.ts';
 import { t } from '../language/translate.ts';
 import { Button, ignoreHeldEnter } from './buttons.tsx';
 import { Failure } from './failure.tsx';
@@ -34,10 +35,13 @@ export function LateOutcomeDialog() {
   );
 }
 
-interface FormDialogProps extends DialogProps {
+/** The properties of a dialog with a form. */
+export interface FormDialogProps extends DialogProps {
   submitText: string;
   isDangerous?: boolean;
   canSubmit?: boolean;
+  /** Says why the form cannot be submitted. A running job does not show it: it may be its cause. */
+  obstacle?: ComponentChildren;
   /** A failure is shown in the dialog. */
   onSubmit: (job: Job) => Promise<void>;
 }
@@ -46,14 +50,15 @@ interface FormDialogProps extends DialogProps {
  * A dialog with a form and its two buttons. While a job runs, each way to close it stops that job
  * instead, and the dialog stays to show the answer.
  */
-export function FormDialog({ canSubmit = true, ...props }: FormDialogProps) {
+export function FormDialog({ canSubmit = true, obstacle, ...props }: FormDialogProps) {
   const action = useAction();
+  useLayoutEffect(() => (action.isRunning ? warnBeforeLeaving() : undefined), [action.isRunning]);
   const submit = (event: Event) => {
     event.preventDefault();
     action.run(props.onSubmit);
   };
   const form = useRef<HTMLFormElement>(null);
-  const hasNews = action.error !== undefined || action.progress !== undefined;
+  const hasNews = action.error !== undefined || action.progress !== undefined || Boolean(obstacle);
   // A long preview, which may arrive later, must not push the news out of sight.
   useEffect(() => {
     if (!hasNews || form.current === null) return undefined;
@@ -74,6 +79,7 @@ export function FormDialog({ canSubmit = true, ...props }: FormDialogProps) {
         onKeyDown={ignoreHeldEnter}
       >
         {props.children}
+        {!action.isRunning && obstacle}
         <Progress action={action} />
         <Failure error={action.error} />
         <div class="controls end">
@@ -83,7 +89,7 @@ export function FormDialog({ canSubmit = true, ...props }: FormDialogProps) {
           <Button
             look={props.isDangerous ? 'danger' : 'primary'}
             needsOwnPress
-            disabled={!canSubmit}
+            disabled={!canSubmit || Boolean(obstacle)}
           >
             {props.submitText}
           </Button>
@@ -104,29 +110,29 @@ export function WriteDialog({ canSubmit = true, children, ...props }: FormDialog
   );
 }
 
-/** A button that changes something after a dialog has described the effect. */
+/** A button that changes something after a dialog, which keeps its first text and its effect. */
 export function ConfirmedButton(props: {
   text: string;
   onConfirm: () => Promise<unknown>;
   children: ComponentChildren;
 }) {
   const { text } = props;
-  const [isAsking, setAsking] = useState(false);
-  const close = () => setAsking(false);
+  const [asked, setAsked] = useState<typeof props>();
+  const close = () => setAsked(undefined);
   return (
     <>
-      <Button {...useWriteButton()} onClick={() => setAsking(true)}>
+      <Button {...useWriteButton()} onClick={() => setAsked(props)}>
         {text}
       </Button>
-      {isAsking && (
+      {asked && (
         <WriteDialog
           title={text}
           submitText={text}
           isDangerous
-          onSubmit={() => props.onConfirm().then(close)}
+          onSubmit={() => asked.onConfirm().then(close)}
           onClose={close}
         >
-          <p>{props.children}</p>
+          <p>{asked.children}</p>
         </WriteDialog>
       )}
     </>

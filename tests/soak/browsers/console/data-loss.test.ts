@@ -76,7 +76,7 @@ peerTest(
       const file = { name: 'latin1.jsonl', mimeType: 'text/plain', buffer };
       await dialog.getByLabel('Exported file').setInputFiles(file);
       await button(dialog, 'Preview').click();
-      await see(dialog, 'not JSON lines in UTF-8');
+      await see(dialog, 'The file is not text in UTF-8.');
     });
   },
   { timeoutMs: 400_000 },

@@ -6,7 +6,7 @@ import type { TestContext } from 'node:test';
 import { startAdminServer } from '../../../support/admin/admin-servers.ts';
 import { request } from '../../../support/admin/http.ts';
 import { button, openPage, row, see } from '../../../support/browser.ts';
-import { signIn, untilOpen, visit } from '../../../support/console/console-page.ts';
+import { signIn, signOut, untilOpen, visit } from '../../../support/console/console-page.ts';
 import {
   connectFrom,
   createSampleTree,
@@ -266,8 +266,8 @@ peerTest(
     await button(page, 'Save').click();
     await see(page.getByRole('figure'), 'hunter3');
 
-    await button(page, 'ann').click();
-    await button(page, 'Sign out').click();
+    await signOut(page);
+    await visit(page, 'tree?path=/orders/secrets');
     await see(page, 'You cannot read /orders/secrets.');
   },
 );

@@ -1,14 +1,15 @@
-import type { Written, Znode } from '@meerkat/api';
+import type { Written } from '@meerkat/api';
 import { childPath } from '@meerkat/protocol';
 import { useContext, useState } from 'preact/hooks';
 import { navigate } from '../../base/navigation.ts';
 import { linkTo } from '../../base/route.ts';
 import { Visit } from '../../data/access.ts';
-import { send, znodeUrl } from '../../data/request.ts';
+import { RequestError, send, znodeUrl } from '../../data/request.ts';
 import { t } from '../../language/translate.ts';
 import { Choice } from '../../widgets/buttons.tsx';
-import { WriteDialog } from '../../widgets/dialog.tsx';
 import { Field } from '../../widgets/fields.tsx';
+import { existingPathError, requireName } from './form-problems.ts';
+import { type Subject, useSubject, ZnodeDialog, type ZnodeDialogProps } from './znode-dialog.tsx';
 
 const creator = { scheme: 'auth', id: '', permissions: 'cdrwa' };
 const acls = {
@@ -18,29 +19,26 @@ const acls = {
 };
 
 /** Creates a child. Znodes do not inherit ACLs, so the dialog states the new one. */
-export function CreateDialog({ znode, onClose }: { znode: Znode; onClose: () => void }) {
+export function CreateDialog(props: ZnodeDialogProps) {
+  const { znode, onClose } = props;
+  const subject = useSubject(props);
   const isSignedIn = Boolean(useContext(Visit).visitor?.identity);
   const [name, setName] = useState('');
   const [data, setData] = useState('');
   const [mode, setMode] = useState('persistent');
   const [access, setAccess] = useState<keyof typeof acls>(isSignedIn ? 'private' : 'open');
   const create = async () => {
-    if (/^\.\.?$|\//.test(name))
-      throw new Error(t('A name cannot contain a slash, or be “.” or “..”.'));
-    const body = { data, mode, acl: acls[access] };
-    const { path } = await send<Written>('PUT', znodeUrl(childPath(znode.path, name)), body, {
-      'if-none-match': '*',
-    });
+    const path = await createChild(subject, name, { data, mode, acl: acls[access] });
     onClose();
     navigate(linkTo('tree', { path }));
   };
   return (
-    <WriteDialog
+    <ZnodeDialog
+      subject={subject}
       title={t('New child of {path}', znode)}
       submitText={t('Create')}
       canSubmit={name !== ''}
       onSubmit={create}
-      onClose={onClose}
     >
       <Field label={t('Name')} value={name} onInput={setName} />
       <label class="field">
@@ -83,6 +81,18 @@ export function CreateDialog({ znode, onClose }: { znode: Znode; onClose: () => 
           <span class="muted">{t('Open to anyone')}</span>
         )}
       </div>
-    </WriteDialog>
+    </ZnodeDialog>
   );
+}
+
+/** Returns the path of the new znode. */
+async function createChild(parent: Subject, name: string, body: object): Promise<string> {
+  requireName(name);
+  const path = childPath(parent.znode.path, name);
+  const headers = { 'if-none-match': '*', ...parent.headers };
+  try {
+    return (await send<Written>('PUT', znodeUrl(path), body, headers)).path;
+  } catch (error) {
+    throw RequestError.of(error).body.code === 'NODEEXISTS' ? existingPathError(path) : error;
+  }
 }

@@ -1,66 +1,78 @@
-import type { DeletePreview, Znode } from '@meerkat/api';
+import type { Deleted, DeletePreview } from '@meerkat/api';
 import { parentOf } from '@meerkat/protocol';
-import { useContext, useEffect, useState } from 'preact/hooks';
+import { useContext, useLayoutEffect, useState } from 'preact/hooks';
 import { navigate } from '../../base/navigation.ts';
 import { linkTo, type Parameters } from '../../base/route.ts';
 import { Code } from '../../content/code.tsx';
 import { clusterName, Visit } from '../../data/access.ts';
 import { failConfirmed, type Job } from '../../data/job.ts';
-import { send, znodeUrl } from '../../data/request.ts';
+import { type RequestError, send, znodeUrl } from '../../data/request.ts';
 import { useAction } from '../../data/use-action.ts';
 import { formatBytes } from '../../language/format.ts';
 import { t } from '../../language/translate.ts';
-import { WriteDialog } from '../../widgets/dialog.tsx';
 import { Failure } from '../../widgets/failure.tsx';
 import { Field } from '../../widgets/fields.tsx';
 import { Progress } from '../../widgets/job-progress.tsx';
 import { Notice } from '../../widgets/status.tsx';
+import { useAcceptChanges } from './accept-changes.tsx';
+import { useSubject, ZnodeDialog, type ZnodeDialogProps } from './znode-dialog.tsx';
 
 /** Deletes a subtree, after the user has seen its size and typed the name of the cluster. */
-export function DeleteDialog({ znode, onClose }: { znode: Znode; onClose: () => void }) {
-  const [{ path }] = useState(znode);
+export function DeleteDialog(props: ZnodeDialogProps) {
+  const { path } = props.znode;
+  const subject = useSubject(props);
   const name = clusterName(useContext(Visit).server);
   const [typed, setTyped] = useState('');
   const [preview, setPreview] = useState<DeletePreview>();
+  const [canAccept, setCanAccept] = useState<boolean>();
+  const [acceptChanges, acceptSwitch] = useAcceptChanges(
+    t('Also delete what other clients write or create here meanwhile'),
+    canAccept,
+  );
   const counting = useAction();
   const ask = <Answer,>(parameters: Parameters, job: Job) => {
     const url = znodeUrl(path, { recursive: true, inParts: true, ...parameters });
-    return send<Answer>('DELETE', url, {}, { 'if-match': '*', ...job.headers() });
+    const headers = { 'if-match': '*', ...subject.headers, ...job.headers() };
+    return send<Answer>('DELETE', url, {}, headers);
   };
-  const count = () =>
+  const count = () => {
+    setPreview(undefined);
+    setTyped('');
     counting.run((job) => ask<DeletePreview>({ dryRun: true }, job).then(setPreview));
-  useEffect(count, []);
+  };
+  useLayoutEffect(count, [subject.seen]);
   const remove = async (job: Job) => {
-    await ask({ digest: preview?.digest }, job).catch((error: unknown) =>
-      failConfirmed(error, () => {
-        setPreview(undefined);
-        setTyped('');
-        count();
-      }),
-    );
-    job.onWritten();
-    onClose();
+    const parameters = { digest: preview?.digest, acceptChanges };
+    const { deleted } = await ask<Deleted>(parameters, job).catch((error: RequestError) => {
+      setCanAccept(error.body.canAccept);
+      return failConfirmed(error, count);
+    });
+    job.onWritten({
+      text: t('Deleted `{path}`: {deleted} {deleted|znode|znodes}.', { path, deleted }),
+    });
+    props.onClose();
     navigate(linkTo('tree', { path: parentOf(path) }));
   };
   return (
-    <WriteDialog
+    <ZnodeDialog
+      subject={subject}
       title={`${t('Delete')} ${path}`}
       submitText={t('Delete')}
       isDangerous
       canSubmit={preview !== undefined && typed.trim() === name}
       onSubmit={remove}
-      onClose={onClose}
     >
       <Failure error={counting.error} />
       {counting.isRunning && <div class="placeholder" />}
       <Progress action={counting} />
-      {preview && <Preview {...preview} />}
+      {preview && props.present !== 'missing' && <Preview {...preview} />}
+      {acceptSwitch}
       <Field
         label={t('To confirm, type the name of the cluster: `{name}`', { name })}
         value={typed}
         onInput={setTyped}
       />
-    </WriteDialog>
+    </ZnodeDialog>
   );
 }
 

@@ -1,6 +1,7 @@
 import type { Znode } from '@meerkat/api';
 import { useLayoutEffect, useMemo, useRef, useState } from 'preact/hooks';
 import { useServerNow } from '../../base/clock.ts';
+import { AclSummary, useAcl } from '../../content/acl.tsx';
 import { Code } from '../../content/code.tsx';
 import { indented } from '../../content/compare.ts';
 import { Difference } from '../../content/difference.tsx';
@@ -16,8 +17,11 @@ import { Button, Switch } from '../../widgets/buttons.tsx';
 import { Failure } from '../../widgets/failure.tsx';
 import { Notice, Status } from '../../widgets/status.tsx';
 import { Prose } from '../../widgets/values.tsx';
+import { requireBase64 } from './form-problems.ts';
+import { differenceOf, expecting } from './seen.ts';
+import { differenceTexts } from './znode-dialog.tsx';
 
-/** Edits the data of a znode. A save never replaces a version that the user has not seen. */
+/** Edits the data of a znode. A save holds only for the znode that the user has seen. */
 export function Editor({ edited }: { edited: Draft }) {
   const { original, theirs, text } = edited;
   const field = useRef<HTMLTextAreaElement>(null);
@@ -66,7 +70,7 @@ export function Editor({ edited }: { edited: Draft }) {
               {t('Replace version {version}', { version: theirs.stat.version })}
             </Button>
           )}
-          <Button onClick={() => draft.set(undefined)}>{t('Cancel')}</Button>
+          <Button onClick={discardDraft}>{t('Cancel')}</Button>
           {/* It stays, so that a further press meant for it lands on no other button. */}
           <Button
             {...write}
@@ -84,18 +88,16 @@ export function Editor({ edited }: { edited: Draft }) {
 
 async function save(edited: Draft): Promise<void> {
   const { original, text } = edited;
-  const { czxid, version } = (edited.theirs ?? original).stat;
+  const headers = { 'if-match': '*', ...expecting((edited.theirs ?? original).stat) };
   const url = znodeUrl(original.path);
   // The user can cancel this edit, and begin another one, before the server answers.
   const finish = (next?: Draft): void => {
     if (draft.value === edited) draft.set(next);
   };
-  // A znode that was deleted and created again can have the same version.
-  const current = await getJson<Znode>(url);
-  if (current.stat.czxid !== czxid) return finish({ ...edited, theirs: current });
+  const body = fromEditable({ ...toEditable(original), text });
+  if (body.encoding === 'base64') requireBase64(body.data ?? '');
   try {
-    const body = fromEditable({ ...toEditable(original), text });
-    await send('PUT', url, body, { 'if-match': `"${version}"` });
+    await send('PUT', url, body, headers);
     finish();
   } catch (error) {
     if (RequestError.of(error).body.code !== 'BADVERSION') throw error;
@@ -122,6 +124,8 @@ function Conflict({ original, theirs, text }: Required<Draft>) {
   const warning = useRef<HTMLDivElement>(null);
   // Brings it into view in a low window, and takes the keyboard away from the buttons.
   useLayoutEffect(() => warning.current?.focus(), [theirs]);
+  const acl = useAcl(theirs).data?.acl;
+  const difference = differenceOf(original.stat, theirs.stat) ?? 'value';
   const facts = {
     path: original.path,
     age,
@@ -132,14 +136,25 @@ function Conflict({ original, theirs, text }: Required<Draft>) {
     <>
       <div ref={warning} tabIndex={-1}>
         <Notice tone="warning" isAlert>
-          <Prose
-            text={t(
-              '`{path}` changed {age} (version {theirs}; you edited version {yours}). Compare, then replace that version or cancel.',
-              facts,
-            )}
-          />
+          {difference !== 'value' && (
+            <>
+              <Prose text={t(differenceTexts[difference], original)} />{' '}
+            </>
+          )}
+          {difference !== 'identity' && facts.theirs !== facts.yours && (
+            <>
+              <Prose
+                text={t(
+                  '`{path}` changed {age} (version {theirs}; you edited version {yours}).',
+                  facts,
+                )}
+              />{' '}
+            </>
+          )}
+          {t('Compare, then replace that version or cancel.')}
         </Notice>
       </div>
+      {difference !== 'value' && acl && <AclSummary acl={acl} />}
       <div class="conflict">
         <div>
           <h2>{t('Original')}</h2>

@@ -1,4 +1,6 @@
-import type { ImportEntry, ImportReport } from '@meerkat/api';
+import type { ImportEntry, ImportReport, ValueStart } from '@meerkat/api';
+import { decode } from '../../content/bytes.ts';
+import { formatBytes } from '../../language/format.ts';
 import { type PlainText, t } from '../../language/translate.ts';
 import { InexactNotice } from '../../widgets/inexact-notice.tsx';
 import { Scroller } from '../../widgets/layout.tsx';
@@ -33,10 +35,15 @@ export function Report({ report }: { report: ImportReport }) {
         {report.conflicts > 0 && <> {t('Nothing can be written while there is a conflict.')}</>}
       </Notice>
       {!report.isExact && <InexactNotice />}
+      {report.notes.map((note) => (
+        <Notice key={note} tone="warning">
+          <span lang="en">{note}</span>
+        </Notice>
+      ))}
       {entries.length > 0 && (
         <Scroller label={t('Preview')}>
           <ul class="preview">
-            {entries.map(({ path, action, reason, detail }) => (
+            {entries.map(({ path, action, reason, detail, present, imported }) => (
               <li key={`${action} ${path} ${detail}`} class="controls apart">
                 <span>
                   <code>{path}</code>
@@ -45,6 +52,12 @@ export function Report({ report }: { report: ImportReport }) {
                   )}
                 </span>
                 <Badge tone={tones[action]}>{reason ? t(reasons[reason]) : t(verbs[action])}</Badge>
+                {present && imported && (
+                  <pre class="code difference">
+                    <del>− {startOf(present)}</del>
+                    <ins>+ {startOf(imported)}</ins>
+                  </pre>
+                )}
               </li>
             ))}
           </ul>
@@ -52,4 +65,10 @@ export function Report({ report }: { report: ImportReport }) {
       )}
     </>
   );
+}
+
+function startOf(value: ValueStart): string {
+  const isCut = decode(value).length < value.bytes;
+  const form = value.encoding === 'base64' ? 'base64: ' : '';
+  return `${form}${value.data ?? ''}${isCut ? ` … (${formatBytes(value.bytes)})` : ''}`;
 }

@@ -1,30 +1,17 @@
-import type { Znode, ZnodeAcl } from '@meerkat/api';
+import type { AclEntry } from '@meerkat/api';
 import { useState } from 'preact/hooks';
-import { aclLine, parseAclLine } from '../base/acl-lines.ts';
-import { useWriteButton } from '../data/access.ts';
-import { encodePath, type RequestError, send } from '../data/request.ts';
-import { t } from '../language/translate.ts';
-import { Button } from '../widgets/buttons.tsx';
-import { WriteDialog } from '../widgets/dialog.tsx';
-import { Notice } from '../widgets/status.tsx';
-import { AclSummary } from './acl.tsx';
+import { aclLine, parseAclLine } from '../../base/acl-lines.ts';
+import { AclSummary } from '../../content/acl.tsx';
+import { encodePath, type RequestError, send } from '../../data/request.ts';
+import { t } from '../../language/translate.ts';
+import { Notice } from '../../widgets/status.tsx';
+import { aclProblem } from './form-problems.ts';
+import { useSubject, ZnodeDialog, type ZnodeDialogProps } from './znode-dialog.tsx';
 
-/** The button that edits an ACL. Its dialog keeps the version that was shown when it opened. */
-export function EditAcl({ znode, shown }: { znode: Znode; shown: ZnodeAcl }) {
-  const [original, setOriginal] = useState<ZnodeAcl>();
-  const write = useWriteButton(znode.permissions.includes('a'));
-  const close = () => setOriginal(undefined);
-  return (
-    <div class="controls">
-      <Button {...write} icon="locks" onClick={() => setOriginal(shown)}>
-        {t('Edit the ACL')}
-      </Button>
-      {original && <AclDialog path={znode.path} {...original} onClose={close} />}
-    </div>
-  );
-}
-
-function AclDialog({ path, acl, stat, onClose }: ZnodeAcl & { path: string; onClose: () => void }) {
+/** Edits an ACL. That decides who reads the value, so it holds only for the value that was seen. */
+export function AclDialog({ acl, ...props }: ZnodeDialogProps & { acl: readonly AclEntry[] }) {
+  const { path, stat } = props.znode;
+  const subject = useSubject(props, stat);
   const [text, setText] = useState(acl.map(aclLine).join('\n'));
   // The warning is confirmed only for the text that has caused it.
   const [warned, setWarned] = useState<string>();
@@ -33,20 +20,19 @@ function AclDialog({ path, acl, stat, onClose }: ZnodeAcl & { path: string; onCl
   const entries = lines.flatMap((line) => parseAclLine(line) ?? []);
   const invalid = lines.find((line) => parseAclLine(line) === undefined);
   const put = (body: object) =>
-    send('PUT', `/acls${encodePath(path)}`, body, { 'if-match': `${stat.aversion}` });
+    send('PUT', `/acls${encodePath(path)}`, body, { 'if-match': '*', ...subject.headers });
   const refused = (error: RequestError) => {
     if (error.body.code === 'LOCKOUT') return setWarned(text);
-    if (error.body.code !== 'BADVERSION') throw error;
-    throw new Error(t('The ACL has changed meanwhile. Cancel, and edit it again.'));
+    throw error.body.code === 'INVALIDACL' ? new Error(aclProblem(entries, acl)) : error;
   };
   return (
-    <WriteDialog
+    <ZnodeDialog
+      subject={subject}
       title={t('ACL of {path}', { path })}
       submitText={lockOut ? t('Lock me out') : t('Save')}
       isDangerous={lockOut}
       canSubmit={entries.length > 0 && invalid === undefined}
-      onSubmit={() => put({ acl: entries, lockOut }).then(onClose, refused)}
-      onClose={onClose}
+      onSubmit={() => put({ acl: entries, lockOut }).then(props.onClose, refused)}
     >
       <label class="field">
         {t(
@@ -76,6 +62,6 @@ function AclDialog({ path, acl, stat, onClose }: ZnodeAcl & { path: string; onCl
       {lockOut && (
         <Notice tone="critical">{t('You would lose the right to read or to set the ACL.')}</Notice>
       )}
-    </WriteDialog>
+    </ZnodeDialog>
   );
 }

@@ -1,5 +1,7 @@
-import type { AclEntry } from '@meerkat/api';
+import type { AclEntry, Znode, ZnodeAcl } from '@meerkat/api';
 import { namesText, paragraph } from '@meerkat/api/text';
+import { znodeUrl } from '../data/request.ts';
+import { type Query, useQuery } from '../data/use-query.ts';
 import { language, t } from '../language/translate.ts';
 import { Icon } from '../widgets/icon.tsx';
 import { Status } from '../widgets/status.tsx';
@@ -13,6 +15,14 @@ const rights = [
   ['d', 'delete children'],
   ['a', 'set ACL'],
 ] as const;
+
+/** Reads the ACL of `znode`. It has no data while the answer is that of an earlier or later ACL. */
+export function useAcl(znode: Znode | undefined): Query<ZnodeAcl> {
+  const keyOf = (of: Znode | ZnodeAcl | undefined) => `${of?.stat.czxid} ${of?.stat.aversion}`;
+  const url = znode && znodeUrl(znode.path, { acl: true });
+  const query = useQuery<ZnodeAcl>(url, undefined, keyOf(znode));
+  return keyOf(query.data) === keyOf(znode) ? query : { ...query, data: undefined };
+}
 
 /** An ACL in words: "Anyone can read. digest:ops can do everything." */
 export function AclSummary({ acl }: { acl: readonly AclEntry[] }) {

@@ -1,0 +1,28 @@
+import { useStore } from '../base/store.ts';
+import { lastChange } from '../data/job.ts';
+import { t } from '../language/translate.ts';
+import { Button } from '../widgets/buttons.tsx';
+import { Notice } from '../widgets/status.tsx';
+import { Prose } from '../widgets/values.tsx';
+
+/** Says what the last change of a subtree in this window has written. */
+export function LastChange() {
+  const last = useStore(lastChange);
+  if (last === undefined) return null;
+  const { text, warning } = last;
+  const actions = (
+    <div class="controls">
+      <Button
+        look="quiet"
+        icon="close"
+        label={t('Close')}
+        onClick={() => lastChange.set(undefined)}
+      />
+    </div>
+  );
+  return (
+    <Notice tone={warning ? 'warning' : 'ok'} isAlert={Boolean(warning)} action={actions}>
+      <Prose text={warning ? `${text} ${warning}` : text} />
+    </Notice>
+  );
+}
