@@ -72,7 +72,7 @@ export async function writeChanges(zk: Client.ZooKeeper, root: string): Promise<
     ],
   });
   await zk.multi([
-    { op: 'check', path: root, version: 0 },
+    { op: 'check', path: root, version: 0, tag: { firstZxid: 0, kind: 'import', message: '名' } },
     { op: 'create', path: `${root}/job-`, data: '', mode: 'persistentSequential' },
     { op: 'create', path: `${root}/gone` },
     { op: 'delete', path: `${root}/gone` },

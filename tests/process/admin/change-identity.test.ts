@@ -112,7 +112,9 @@ describe('an undo takes back exactly one change', () => {
     const copy = await accepted<ImportReport>(
       api.send('POST', '/copy?from=/http&to=/http2&message=why', { json: {} }),
     );
-    const deleted = await accepted<Deleted>(api.send('DELETE', '/znodes/http?recursive'));
+    const deleted = await accepted<Deleted>(
+      api.send('DELETE', '/znodes/http?recursive', { headers: { 'if-match': '*' } }),
+    );
     const back = await accepted<UndoReport>(
       undo({ change: deleted.change, message: 'oops', apply: true }),
     );

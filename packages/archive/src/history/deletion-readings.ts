@@ -83,7 +83,7 @@ export async function deletionEndingWith(
       break;
     }
     const isOwn = result.session === session && result.type !== OpCode.closeSession;
-    if (first.timeMs - result.timeMs > horizonMs || (isOwn && result.tag !== undefined)) break;
+    if (first.timeMs - result.timeMs > horizonMs) break;
     if (
       result.zxid < lastZxid &&
       result.changes.some((each) => each.path === path && each.type === 'create')
@@ -92,7 +92,8 @@ export async function deletionEndingWith(
     const isLock = result.changes.every((each) => 'kind' in each && each.kind === 'ephemeral');
     if (!isOwn || isLock) continue;
     const count = result.changes.filter(({ type }) => type === 'delete').length;
-    if (isPause(first, result) || count === 0) short ??= long;
+    // A tagged change is another one, unless ZooKeeper has taken the lead in the middle of it.
+    if (isPause(first, result) || count === 0 || result.tag !== undefined) short ??= long;
     if (count > 0)
       long = { ...long, firstZxid: result.zxid, timeMs: result.timeMs, count: long.count + count };
   }
@@ -117,7 +118,7 @@ export async function deletesOnlyEphemerals(
 ): Promise<boolean> {
   const [afterZxid, throughZxid] = [asZxid(range.firstZxid - 1), range.lastZxid];
   const query = { paths: selectSubtree(range.path), afterZxid, throughZxid, newestFirst: true };
-  // A deletion does not have the kind of its znode. The creation has, or the state before the range.
+  // The log has the kind of a znode only at its creation. An older znode is looked up afterwards.
   const unknown = new PathSet();
   for await (const result of pathTransactions(search, query)) {
     if (isGap(result)) return false;

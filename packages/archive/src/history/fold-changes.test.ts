@@ -7,7 +7,8 @@ import type { Revision } from './revisions.ts';
 
 /**
  * Folds revisions of the form `session type path [seconds]`, which are given oldest first. Each is
- * a transaction, unless it begins with `+`. `A#3` is session A with the tag of the change from 3 on.
+ * a transaction, unless it begins with `+`. `A#3` is session A with the tag of the change from 3
+ * on.
  */
 async function rowsOf(lines: string[], filter?: RowFilter<Revision>): Promise<string[]> {
   let zxid = 0;

@@ -1,6 +1,6 @@
 /**
- * The cursor of a list with folds: the position of the next page, and then the folds that reach into
- * that page. Each is `~<change>~<root in base64url>`; a tagged change has no root.
+ * The cursor of a list with folds: the position of the next page, and then the folds that reach
+ * into that page. Each is `~<change>~<root in base64url>`; a tagged change has no root.
  */
 import type { ListedFold } from '@meerkat/archive';
 import { formatChangeId, parseChangeId } from '@meerkat/protocol';
