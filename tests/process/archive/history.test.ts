@@ -55,7 +55,7 @@ test('the history commands explain the files of a running server', async (suite)
   await suite.test('a recursive delete is one line, and show has the state before it', async () => {
     const line = await output('history -r /billing --since -1h --only delete');
     const pattern =
-      /^\S+Z {2}(\w+)\.\.\w+ {2}deleted \/billing and 30 below it {2}by digest:ci from 127.0.0.1 \(session \w+\)\n$/;
+      /^\S+Z {2}(\w+)\.\.\w+@\w+ {2}deleted \/billing and 30 below it {2}by digest:ci from 127.0.0.1 \(session \w+\)\n$/;
     assert.match(line, pattern);
     const state = await output(`history show -r /billing --before ${pattern.exec(line)?.[1]}`);
     assert.equal(state.match(/data +\/billing/g)?.length, 31);
