@@ -1,0 +1,151 @@
+/** Another program deletes znodes. The operator knows only a path, or follows `history`. */
+import type { MultiOperation, ZooKeeper } from '@meerkat/client';
+import { childrenOf, type Edit, subtreeOf, znodeText } from '../ledger.ts';
+import { Fault } from '../rules.ts';
+import type { Scene } from '../scene.ts';
+import { command } from '../site/tools.ts';
+import { drawSubject } from './subjects.ts';
+import { checkUndo, runUndo, sourceOptions } from './undo.ts';
+
+/** `meerkat undo <path>` takes the whole deletion back, or offers the command that does. */
+export async function undoForeignDeletion(scene: Scene): Promise<void> {
+  const root = await drawSubject(scene);
+  await using program = await scene.site.connect();
+  const story = scene.draws.pick([
+    'plain',
+    'plain',
+    'stranger first',
+    'itself first',
+    'busy itself',
+  ]);
+  if (story.endsWith('first'))
+    await deleteOnPurpose(scene, story === 'itself first' ? program : scene.applications.zk, root);
+  const edits = await deleteRecursively(scene, program, root, story === 'busy itself');
+  const undo = await runUndo(scene, ['undo', root], edits);
+  const { isSuccess, undos } = undo.answer;
+  if (isSuccess || undo.edits.length > 0 || undos.length < 2) return checkUndo(scene, edits, undo);
+  scene.count('undo asks for one of two readings');
+  const count = edits.filter(({ before }) => before?.kind !== 'ephemeral').length;
+  for (const offered of undos) {
+    const words = offered.includes('--source') ? [...offered, ...sourceOptions(scene)] : offered;
+    const { answer } = await scene.perform({ call: command(words), changes: [], isCalm: true });
+    if (answer.output.includes(`create ${count},`))
+      return checkUndo(scene, edits, await runUndo(scene, offered, edits));
+  }
+  throw new Fault('undo', 'no offered reading is the deletion', `it has ${count} znodes`);
+}
+
+/** A worker does its daily work, and perhaps deletes two subtrees. Only that may cause advice. */
+export async function followHistory(scene: Scene): Promise<void> {
+  const { draws, applications } = scene;
+  const root = `${scene.base}/${scene.newName()}`;
+  await using worker = await scene.site.connect();
+  const paths = ['', '/setting', '/locks', '/jobs', '/jobs/job-1'].map((rest) => root + rest);
+  await Promise.all(paths.map((path) => worker.create(path, applications.newValue())));
+  const doomed = draws.oneIn(2) ? [`${root}/one`, `${root}/two`] : [];
+  for (const path of doomed) await applications.plant(draws, path);
+  await scene.noteOthers(`create ${root} for a worker`);
+  const since = `0x${(await zxidAfterNow(worker)).toString(16)}`;
+  const deleted: Edit[] = [];
+  for (const round of [0, 1]) {
+    await takeAndReleaseLocks(scene, worker, `${root}/locks`);
+    const path = doomed[round];
+    if (path !== undefined) deleted.push(...(await deleteRecursively(scene, worker, path, false)));
+    await worker.setData(`${root}/setting`, applications.newValue());
+    await scene.noteOthers('change a setting');
+  }
+  await (doomed.length > 0 ? applications.zk : worker).delete(`${root}/jobs/job-1`);
+  await scene.noteOthers('finish a job');
+  const source = draws.oneIn(2) ? ['--source', scene.site.configurationFile] : [];
+  const call = command(['history', '-r', root, '--since', since, ...source]);
+  const { answer } = await scene.perform({ call, changes: [], isCalm: true });
+  if (!answer.isSuccess) throw new Fault('success', 'history fails without a reason');
+  if (doomed.length === 0 && answer.undos.length > 0)
+    throw new Fault('undo', 'history advises an undo of daily work');
+  scene.count(`history gives ${answer.undos.length > 0 ? '' : 'no '}advice`);
+  if (answer.undos.length > 0) await followAdvice(scene, draws.pick(answer.undos), deleted);
+}
+
+async function followAdvice(
+  scene: Scene,
+  advice: readonly string[],
+  deleted: readonly Edit[],
+): Promise<void> {
+  const readsFiles = advice.includes('--source') || advice[1] === 'subtree';
+  const call = command([...advice, ...(readsFiles ? sourceOptions(scene) : []), '--apply']);
+  const step = await scene.perform({ call, changes: [scene.base], isCalm: true });
+  if (!step.answer.isSuccess) throw new Fault('success', 'the advice of history fails');
+  for (const { path, after } of step.edits) {
+    if (!deleted.some((edit) => edit.path === path))
+      throw new Fault(
+        'undo',
+        'the advice of history takes back more than the deletions',
+        `${path} is ${znodeText(after)}`,
+      );
+  }
+  await scene.tryQueue(step);
+}
+
+async function zxidAfterNow(zk: ZooKeeper): Promise<bigint> {
+  await zk.multi([{ op: 'check', path: '/', version: -1 }]);
+  return zk.lastZxid;
+}
+
+async function takeAndReleaseLocks(scene: Scene, zk: ZooKeeper, parent: string): Promise<void> {
+  const take = () => zk.create(`${parent}/lock-`, null, { mode: 'ephemeralSequential' });
+  const locks = await Promise.all(Array.from({ length: 2 + scene.draws.below(10) }, take));
+  await Promise.all(locks.map((path) => zk.delete(path)));
+  await scene.noteOthers(`take and release ${locks.length} locks`);
+}
+
+/** The session goes on to other work afterwards, so the log shows that this deletion was single. */
+async function deleteOnPurpose(scene: Scene, zk: ZooKeeper, root: string): Promise<void> {
+  const leaves = [...subtreeOf(scene.tree, root).keys()]
+    .map((rest) => root + rest)
+    .filter((path) => path !== root && childrenOf(scene.tree, path).length === 0);
+  if (leaves.length === 0) return;
+  const leaf = scene.draws.pick(leaves);
+  await zk.delete(leaf);
+  await zk.setData(scene.base, scene.applications.newValue());
+  const author = zk === scene.applications.zk ? 'a third session' : 'the same session';
+  await scene.noteOthers(`delete ${leaf} on purpose in ${author}, which then writes elsewhere`);
+}
+
+/**
+ * Deletes a subtree as kazoo and Curator do, depth first, or as zkCli does, by levels and in
+ * batches. The applications write in between. Returns the edits of the deletion.
+ *
+ * @param isBusy whether another thread of the program writes in the same session
+ */
+async function deleteRecursively(
+  scene: Scene,
+  zk: ZooKeeper,
+  root: string,
+  isBusy: boolean,
+): Promise<Edit[]> {
+  const { draws, applications } = scene;
+  const depthFirst = (path: string): string[] => [
+    ...childrenOf(scene.tree, path).flatMap((name) => depthFirst(`${path}/${name}`)),
+    path,
+  ];
+  const depthOf = (path: string): number => path.split('/').length;
+  const [batchSize, paths] = [draws.pick([1, 1, 3, 1000]), depthFirst(root)];
+  if (batchSize > 1) paths.reverse().sort((one, other) => depthOf(other) - depthOf(one));
+  scene.lines.push(`a program deletes ${root}, in batches of ${batchSize}`);
+  const edits: Edit[] = [];
+  while (paths.length > 0) {
+    const batch = paths.splice(0, batchSize);
+    if (batchSize === 1) await zk.delete(batch[0] as string);
+    else await zk.multi(batch.map((path): MultiOperation => ({ op: 'delete', path })));
+    edits.push(...(await scene.noteOthers(`delete ${batch.join(' ')}`)));
+    if (paths.length === 0 || !draws.oneIn(4)) continue;
+    const count = !isBusy && draws.oneIn(12) ? 1100 : 1;
+    const path = isBusy ? scene.base : draws.pick([scene.base, root]);
+    // A queue has to stay one.
+    const role = scene.tree.get(path)?.value.split(' ')[0] || undefined;
+    const set = () => (isBusy ? zk : applications.zk).setData(path, applications.newValue(role));
+    await Promise.all(Array.from({ length: count }, set));
+    await scene.noteOthers(`set ${path} ${count} times${isBusy ? ', in the same session' : ''}`);
+  }
+  return edits;
+}
