@@ -86,7 +86,7 @@ async function compareDigests(source: Source, election: Election): Promise<Elect
   const rest = before.digest - sumOf(subtree);
   let hasJump = false;
   for (const change of changes) {
-    hasJump ||= skipsNumber(subtree, change);
+    hasJump ||= skipsNumber(subtree, change, transaction.zxid);
     subtree.applyChange(change, transaction);
   }
   if (BigInt.asUintN(64, rest + sumOf(subtree)) !== after) return 'gap';
@@ -127,10 +127,15 @@ async function digestThrough(
   return digest === null ? null : { zxid, digest };
 }
 
-/** A change that overwrites the missing ones leads to the right digest, but not by one step. */
-function skipsNumber(before: Subtree, change: Change): boolean {
+/**
+ * A change that overwrites the missing ones leads to the right digest, but not by one step. Only
+ * the first step of a number shows that: once the transaction has created the znode, or has set its
+ * data, a jump is a `raise`.
+ */
+function skipsNumber(before: Subtree, change: Change, zxid: Zxid): boolean {
   if (change.type === 'delete' || !isDigested(change.path)) return false;
   const znode = before.get(change.type === 'create' ? parentOf(change.path) : change.path);
+  if (znode?.czxid === zxid || (change.type === 'set' && znode?.mzxid === zxid)) return false;
   if (change.type === 'create') {
     return change.parentCreateCounter !== createCounterAfter(znode?.createCounter ?? 0);
   }

@@ -28,6 +28,7 @@ import {
   ephemeral,
   multi,
   type Operation,
+  raise,
   remove,
   setAcl,
   setData,
@@ -104,6 +105,10 @@ for (const [kind, first] of [
   ['a setACL', setAcl('/e', openAclUnsafe)],
   ['a delete', remove('/b')],
   ['a multi', multi([create('/b/c'), setData('/b/c', 'y'), remove('/e')])],
+  [
+    'a multi that raises the numbers of its own znode',
+    multi([create('/c'), raise(setData('/c', 'y'), 7), raise(create('/c/d'), 9)]),
+  ],
   ['a failed multi', multi([create('/c'), remove('/none'), create('/d')])],
   ['the end of a session', [OpCode.closeSession, () => {}]],
   ['a setData that overwrites the lost one', setData('/a', 'newer')],
