@@ -63,6 +63,7 @@ export function createReplicaState(
     onSoftQuotaExceeded: (path) => events.onSoftQuotaExceeded(path),
     onWriteRefused: (reason, limit) => events.onWriteRefused(reason, limit),
     offersKeeperWrites: () => true,
+    historyId: () => null,
     lastProcessedZxid: 0,
   };
   return state;

@@ -95,6 +95,10 @@ export class Replica implements TimerListener {
     this.applier = new TransactionApplier(this.state, this.intake.watchEvents);
     this.#database = new Database(this.state, this.applier, ports.clock);
     this.#storage = this.#newStorage();
+    this.state.historyId = () => {
+      const { record } = this.#storage.history;
+      return record?.isFinal ? record.id : null;
+    };
     this.#beatMs = Math.min(beatMsMax, Math.ceil(config.tickTimeMs / 2));
     this.#duties = new LeaderDuties(this.state, this.intake, ports.clock, this.#beatMs, events);
     this.#passwordChange = new PasswordChange(this.state.passwords, this.intake);

@@ -12,6 +12,7 @@ export * from './connect.ts';
 export * from './errors.ts';
 export * from './expectations.ts';
 export { FrameDecoder, type FrameReceiver } from './frame-decoder.ts';
+export * from './history-id.ts';
 export { copyBytes } from './jute/copy-bytes.ts';
 export { JuteError } from './jute/jute-error.ts';
 export { JuteReader } from './jute/jute-reader.ts';

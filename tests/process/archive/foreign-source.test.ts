@@ -46,7 +46,8 @@ for (const target of ['meerkat', 'java'] as const) {
         { MEERKAT_SERVER: server },
       ],
     ] as const) {
-      assert.match(await refused(args, env), /it has another history of \//);
+      const reason = target === 'java' ? /it has another history of \// : /its history id is/;
+      assert.match(await refused(args, env), reason);
       assert.equal(await valueOf(production), 'production');
     }
 
@@ -101,8 +102,8 @@ test('a clone and its original do not take the source of each other', async (t) 
   const into = (side: Side, from: Side): Promise<string> =>
     refused(subtree, { MEERKAT_SERVER: side.server.connectString, MEERKAT_STORE: from.store });
 
-  assert.match(await into(original, clone), /it has transactions that the ensemble lacks/);
-  assert.match(await into(clone, original), /it has another history of \/app/);
+  assert.match(await into(original, clone), /its history id is/);
+  assert.match(await into(clone, original), /its history id is/);
   assert.deepEqual([await valueOf(original), await valueOf(clone)], ['production', 'staging']);
 });
 
@@ -122,30 +123,58 @@ test('a copy of the files that has gone on is refused, also beside the client fi
     const env = { MEERKAT_CLIENT_CONFIGURATION: file, ...source };
     assert.match(await refused(subtree, env), /it has transactions that the ensemble lacks/);
   }
+  for (let count = 0; count < 30; count++) await original.zk.setData('/', '');
+  const env = { MEERKAT_CLIENT_CONFIGURATION: file };
+  assert.match(await refused(subtree, env), /it has another history of \/app\/db/);
   assert.equal(await valueOf(original), 'production');
 });
 
-test('its own source is taken after the deletion of all data', async (t) => {
-  const side = await startSide(t, 'meerkat');
-  const env = { MEERKAT_SERVER: side.server.connectString };
-  await side.zk.create('/app/db', 'good', { parents: 'persistent' });
-  for (const source of [side.server.configPath, side.store]) {
-    await side.zk.deleteTree('/app');
-    await backUp(side);
-    await run(['undo', '/app', '--apply', '--source', source], env);
-    assert.equal(await valueOf(side), 'good');
-  }
-});
+for (const target of ['meerkat', 'java'] as const) {
+  const peers = peersOf([target]);
 
-test('a source that has no znode in common with the ensemble is refused', async (t) => {
-  const [empty, staging] = [await startSide(t, 'meerkat'), await startSide(t, 'meerkat')];
-  await staging.zk.create('/app');
-  const env = { MEERKAT_SERVER: empty.server.connectString };
-  for (let count = 0; count < 5; count++) await empty.zk.delete(await empty.zk.create('/new'));
-  const args = [...subtree, '--source', staging.server.configPath];
-  assert.match(await refused(args, env), /the ensemble has no znode from the time of its end/);
-  assert.equal(await empty.zk.exists('/app'), null);
-});
+  peerTest(
+    `its own source is taken on ${target} after the deletion of all data`,
+    peers,
+    async (t) => {
+      const side = await startSide(t, target);
+      const env = { MEERKAT_SERVER: side.server.connectString };
+      await side.zk.create('/app/db', 'good', { parents: 'persistent' });
+      for (const source of [side.server.configPath, side.store]) {
+        await side.zk.deleteTree('/app');
+        await backUp(side);
+        await run(['undo', '/app', '--apply', '--source', source], env);
+        assert.equal(await valueOf(side), 'good');
+      }
+    },
+  );
+
+  peerTest(`a backup from before a restart of ${target} is taken`, peers, async (t) => {
+    const side = await startSide(t, target);
+    await side.zk.create('/app/db', 'good', { parents: 'persistent' });
+    await backUp(side);
+    // Every write in the backup is overwritten. Meerkat needs no old znode either.
+    await side.zk.delete('/app/db');
+    await (target === 'java' ? side.zk.setData('/app', 'new') : side.zk.delete('/app'));
+    await side.server.stop();
+    await side.server.restart();
+    await run(subtree, { MEERKAT_SERVER: side.server.connectString, MEERKAT_STORE: side.store });
+    assert.equal(await valueOf(side), 'good');
+  });
+
+  peerTest(`equal zxids do not make a source one of ${target}`, peers, async (t) => {
+    const [production, staging] = [await startSide(t, target), await startSide(t, 'meerkat')];
+    await production.zk.delete(await production.zk.create('/orders'));
+    await staging.zk.delete(await staging.zk.create('/test-mode'));
+    await backUp(staging);
+    const args = ['undo', `0x${staging.zk.lastZxid.toString(16)}`, '--apply'];
+    const server = ['--server', production.server.connectString];
+    assert.match(
+      await refused([...args, ...server], { MEERKAT_STORE: staging.store }),
+      target === 'java' ? /one of them has no history id/ : /its history id is/,
+    );
+    assert.equal(await production.zk.exists('/test-mode'), null);
+  });
+}
 
 async function startSide(t: TestContext, target: Target): Promise<Side> {
   return sideOf(t, await ServerProcess.start({ target }));

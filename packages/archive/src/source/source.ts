@@ -17,6 +17,8 @@ export interface Source {
   readonly onUnverified?: (election: Election) => void;
   /** The indexes of its logs, if it has any. */
   readonly indexes?: SourceIndexes;
+  /** Returns the history id that is recorded with the files; null if there is none. */
+  historyId?(): Promise<string | null>;
   /** Lists the snapshots, oldest first. */
   snapshots(): Promise<readonly SourceSnapshot[]>;
   /** Lists the logs, oldest first. They may overlap. */

@@ -32,6 +32,7 @@ export async function lineSource(line: Line, stage: Stage): Promise<Source> {
   return {
     name: line.address,
     readAhead: backupLimits.fetchesMax,
+    historyId: () => line.historyId(),
     snapshots: async () => snapshots,
     logs: async () => logs,
   };

@@ -22,10 +22,6 @@ export const cliLimits = {
   connectTimeoutMs: 15_000,
   /** The last of the doubling pauses in which undo waits for a write to be logged or committed. */
   undoSourcePauseMsMax: 800,
-  /** Znodes near the root, and last changed ones, by which undo compares its source. */
-  comparedZnodesMax: 200,
-  /** That comparison does not list a znode with more children. */
-  comparedChildrenMax: 10_000,
   /** Number of paths of one kind that the text of a plan lists. */
   listedPathsMax: 5,
   /** Sessions among which the dry run of a rule looks for its client: the API's largest page. */

@@ -2,7 +2,7 @@ import { existsSync, statSync } from 'node:fs';
 import { join, resolve } from 'node:path';
 import { setImmediate } from 'node:timers/promises';
 import { ArchiveError, folderSource, type Source, setPacer } from '@meerkat/archive';
-import { versionDirectory } from '@meerkat/engine';
+import { readHistoryId, versionDirectory } from '@meerkat/engine';
 import { readConfigurationInForce } from '../machine/configuration-in-force.ts';
 import { openIndexes } from './open-indexes.ts';
 import { isStore, namedSource, openLine } from './open-repository.ts';
@@ -25,7 +25,9 @@ export async function openSource(place: string | undefined, keyFile?: string): P
   setPacer({ nowMs: () => performance.now(), pause: () => setImmediate() });
   if (isStore(place)) return namedSource(await openLine(place, keyFile));
   const disk = diskOf(place);
-  const source = folderSource(disk, dataFolders(place));
+  const folders = dataFolders(place);
+  const historyId = async () => readHistoryId(disk, folders.snapshots).id;
+  const source = { ...folderSource(disk, folders), historyId };
   const { dataLogDir } = source;
   return dataLogDir ? { ...source, indexes: openIndexes(dataLogDir, disk) } : source;
 }

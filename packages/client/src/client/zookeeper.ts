@@ -1,6 +1,7 @@
+import { historyIdPath } from '@meerkat/protocol';
 import { type Acl, openAcl } from '../base/acl.ts';
 import { badArgument, oneOf } from '../base/arguments.ts';
-import { NoWatcherError } from '../base/errors.ts';
+import { NoNodeError, NoWatcherError } from '../base/errors.ts';
 import type { SessionId, Zxid } from '../base/ids.ts';
 import {
   createKeys,
@@ -552,6 +553,17 @@ export class ZooKeeper implements AsyncDisposable {
     const target = { path: configPath, serverPath: configPath, chroot: '' };
     const watcher = options?.watch ?? null;
     return this.#calls.submit(data.getData, target, watcher !== null, watcher, options);
+  }
+
+  /** @internal The history id of the ensemble; null from a server without one, like ZooKeeper. */
+  async historyId(): Promise<string | null> {
+    const target = { path: historyIdPath, serverPath: historyIdPath, chroot: '' };
+    try {
+      return (await this.#calls.submit(data.getData, target, false, null, undefined)).text;
+    } catch (error) {
+      if (error instanceof NoNodeError) return null;
+      throw error;
+    }
   }
 
   /**

@@ -119,6 +119,7 @@ export const classes: Readonly<Record<string, Surface>> = {
       whoAmI: nothing,
       addAuth: () => ['digest', 'alice:secret'],
       getConfig: nothing,
+      historyId: nothing,
       reconfig: () => [{ joiningServers: 'server.1=a:1:2;3' }],
       updateServerList: () => ['one:1'],
       ping: nothing,

@@ -50,6 +50,8 @@ export interface ReplicaState {
   onWriteRefused(reason: string, limit?: ReachedLimit): void;
   /** Whether Keeper's writes may be announced: every server that can lead prepares them. */
   offersKeeperWrites: () => boolean;
+  /** The history id of the files; null until a quorum has stored one. */
+  historyId: () => string | null;
   /** The last transaction in the tree. */
   lastProcessedZxid: number;
 }

@@ -1,9 +1,9 @@
 /**
  * Checks that a source has the history of a running ensemble, before its data is written there.
  *
- * A znode that has not been created or changed since some zxid must have the same zxid and time in
- * the state that the source has for that zxid. This needs only the client protocol, so it holds for
- * ZooKeeper too. It tells a clone from its original by a change that only the source has.
+ * A source belongs to an ensemble if both have recorded the same identity, and the source has not
+ * gone on by itself. The identity is the history id. ZooKeeper has none, so there it is a session,
+ * or a transaction with its time. A zxid alone is no identity: every ensemble counts from 1.
  */
 import { setTimeout as delay } from 'node:timers/promises';
 import {
@@ -11,14 +11,14 @@ import {
   decodeTransaction,
   type LogRecord,
   lastRecordThrough,
-  type PastZnode,
   readRecords,
   resolvePoint,
   type Source,
   subtreeAt,
 } from '@meerkat/archive';
 import { NoAuthError, NoNodeError, type Stat, type ZooKeeper } from '@meerkat/client';
-import { childPath, parentOf, type Zxid } from '@meerkat/protocol';
+import { walkLimits } from '@meerkat/client/walk';
+import { childPath, PathMap, parentOf, type Zxid } from '@meerkat/protocol';
 import { cliLimits } from '../../base/limits.ts';
 
 /**
@@ -32,40 +32,41 @@ export async function doubtAbout(
   path: string,
 ): Promise<string | null> {
   try {
-    if (await hasSession(source, client)) return null;
+    // The files of a running member have logged this very command, so they need no further check.
+    if (await hasSession(source, client, sessionIdBytes)) return null;
+    const [sourceId = null, ownId] = [await source.historyId?.(), await client.historyId()];
+    const hasIds = sourceId !== null && ownId !== null;
+    if (hasIds && sourceId !== ownId)
+      return `its history id is ${sourceId}, and that of the ensemble ${ownId}`;
+    // A copy of a data directory has the id and the past of its original.
     const { zxid } = await resolvePoint(source, { kind: 'latest' });
     if (!(await hasReached(client, zxid))) return 'it has transactions that the ensemble lacks';
-    const sample = [...(await upperPaths(client)), path, ...(await changedPaths(source, zxid))];
-    const paths = new Set(sample.flatMap((each) => (each === '/' ? each : [each, parentOf(each)])));
-    // A member writes this znode anew at each start.
-    paths.delete('/zookeeper/config');
-    const past = await subtreeAt(source, '/', zxid, { paths });
-    const results = await Promise.all(
-      [...paths].map(async (each) => {
-        const stat = await client.exists(each).catch(unlessHidden(null));
-        return { path: each, result: stat && compare(stat, past.get(each), zxid) };
-      }),
-    );
-    const other = results.find(({ result }) => result === 'other');
-    if (other !== undefined) return `it has another history of ${other.path}`;
-    const isSame = results.some(({ result }) => result === 'same');
-    return isSame
-      ? null
-      : 'the ensemble has no znode from the time of its end, as just after the deletion of all data';
+    let trace = await firstTrace(client, await lastWrites(source, zxid), compareWrite);
+    if (trace === null && (hasIds || (await hasSession(source, client, serverRunBytes))))
+      return null;
+    trace ??= await compareOldZnode(source, client, path, zxid);
+    if (trace === null)
+      return 'one of them has no history id, and the ensemble has no znode from the time of the source';
+    return trace.isSame ? null : `it has another history of ${trace.path}`;
   } catch (error) {
     if (!(error instanceof ArchiveError)) throw error;
     return `they cannot be compared (${error.message})`;
   }
 }
 
-/** The files of a running member have logged the session of this very command. */
-async function hasSession(source: Source, { sessionId }: ZooKeeper): Promise<boolean> {
-  const id = Buffer.alloc(8);
-  id.writeBigInt64BE(sessionId);
-  const isOwn = ({ bytes, start }: LogRecord): boolean =>
-    id.every((byte, at) => bytes[start + at] === byte);
+const sessionIdBytes = 8;
+/** A session id begins with the id of its server and the time of that server's start. */
+const serverRunBytes = 6;
+
+/** Whether the newest log has a session whose id begins like that of the client. */
+async function hasSession(source: Source, client: ZooKeeper, byteCount: number): Promise<boolean> {
+  const id = Buffer.alloc(sessionIdBytes);
+  id.writeBigInt64BE(client.sessionId);
+  const beginning = id.subarray(0, byteCount);
+  const matches = ({ bytes, start }: LogRecord): boolean =>
+    beginning.every((byte, at) => bytes[start + at] === byte);
   const newest = (await source.logs()).slice(-1);
-  return (await lastRecordThrough(newest, Number.POSITIVE_INFINITY, isOwn)) !== null;
+  return (await lastRecordThrough(newest, Number.POSITIVE_INFINITY, matches)) !== null;
 }
 
 /** The log of a member has a transaction a moment before that is committed. */
@@ -78,48 +79,88 @@ async function hasReached(client: ZooKeeper, zxid: Zxid): Promise<boolean> {
   }
 }
 
-/** Returns null for a znode that shows nothing: one newer than the zxid, or one of every tree. */
-function compare(now: Stat, past: PastZnode | undefined, zxid: Zxid): 'same' | 'other' | null {
-  if (now.czxid > zxid) return null;
-  if (past === undefined) return now.czxid > 0 ? 'other' : null;
-  const isSame =
-    Number(now.czxid) === past.czxid &&
-    now.ctimeMs === past.ctime &&
-    (now.mzxid > zxid || (Number(now.mzxid) === past.mzxid && now.mtimeMs === past.mtime)) &&
-    (now.pzxid > zxid || Number(now.pzxid) === past.pzxid);
-  if (!isSame) return 'other';
-  // The root has no time of creation, but shows the deletion of its last child.
-  const isRootSame = past.path === '/' && now.pzxid > 0 && now.pzxid <= zxid;
-  return now.czxid > 0 || isRootSame ? 'same' : null;
+/** The last transaction of a source that has changed the Stat of a znode. */
+interface LastWrite {
+  readonly path: string;
+  readonly zxid: Zxid;
+  /** Null for a change of the children, whose time no Stat has. */
+  readonly timeMs: number | null;
 }
 
-/** The znodes near the root are the oldest ones, so a source that lags behind has them too. */
-async function upperPaths(client: ZooKeeper): Promise<string[]> {
-  const paths = ['/'];
-  for (const parent of paths) {
-    const room = cliLimits.comparedZnodesMax - paths.length;
-    if (room <= 0) break;
-    const count = (await client.exists(parent).catch(unlessHidden(null)))?.numChildren ?? 0;
-    if (count === 0 || count > cliLimits.comparedChildrenMax) continue;
-    const names = await client.getChildren(parent).catch(unlessHidden([]));
-    paths.push(...names.slice(0, room).map((name) => childPath(parent, name)));
-  }
-  return paths;
-}
-
-/** The last changes of a clone are those that its original lacks. */
-async function changedPaths(source: Source, throughZxid: Zxid): Promise<string[]> {
+/** Returns the writes since the newest snapshot to the znodes that the source still has, last first. */
+async function lastWrites(source: Source, throughZxid: Zxid): Promise<LastWrite[]> {
   const snapshot = (await source.snapshots()).findLast(({ zxid }) => zxid <= throughZxid);
-  if (snapshot === undefined) return [];
-  const paths = new Set<string>();
-  await readRecords(source, { afterZxid: snapshot.zxid, throughZxid }, ({ bytes, start, end }) => {
-    for (const { path } of decodeTransaction(bytes, start, end).changes) {
-      paths.delete(path);
-      paths.add(path);
-      if (paths.size > cliLimits.comparedZnodesMax) paths.delete(paths.values().next().value ?? '');
+  const [ofData, ofChildren] = [new PathMap<LastWrite>(), new PathMap<LastWrite>()];
+  const range = { afterZxid: snapshot?.zxid ?? throughZxid, throughZxid };
+  await readRecords(source, range, ({ bytes, start, end }) => {
+    const { changes, zxid, timeMs } = decodeTransaction(bytes, start, end);
+    for (const { type, path } of changes) {
+      // A member writes this znode anew at each start.
+      if (type === 'setAcl' || path === '/zookeeper/config') continue;
+      if (type === 'delete') for (const writes of [ofData, ofChildren]) writes.delete(path);
+      else ofData.set(path, { path, zxid, timeMs });
+      const parent = parentOf(path);
+      if (type !== 'set') ofChildren.set(parent, { path: parent, zxid, timeMs: null });
     }
   });
-  return [...paths];
+  return [...ofData.values(), ...ofChildren.values()].sort((one, other) => other.zxid - one.zxid);
+}
+
+/**
+ * Two histories that share a transaction share all earlier ones, so the last write that can be
+ * compared decides. Returns null if the ensemble has overwritten this one.
+ */
+function compareWrite({ path, zxid, timeMs }: LastWrite, now: Stat): Trace | null {
+  const ownZxid = timeMs === null ? now.pzxid : now.mzxid;
+  if (ownZxid < zxid) return { path, isSame: false };
+  return ownZxid > zxid || timeMs === null ? null : { path, isSame: now.mtimeMs === timeMs };
+}
+
+/** Compares the creation of a znode that is older than the end of the source; null if none is. */
+async function compareOldZnode(
+  source: Source,
+  client: ZooKeeper,
+  path: string,
+  endZxid: Zxid,
+): Promise<Trace | null> {
+  // A znode is no older than its parent. A confined user may see only those on the way to `path`.
+  const names = await client.getChildren('/').catch(unlessHidden([]));
+  const paths = names.map((name) => childPath('/', name));
+  for (let each = path; each !== '/'; each = parentOf(each)) paths.push(each);
+  const old = await firstTrace(
+    client,
+    paths.map((each) => ({ path: each })),
+    (znode, stat) => (stat.czxid > 0 && stat.czxid <= endZxid ? { ...znode, stat } : null),
+  );
+  if (old === null) return null;
+  const state = await subtreeAt(source, '/', endZxid, { paths: new Set([old.path]) });
+  const past = state.get(old.path);
+  const isSame = past?.czxid === Number(old.stat.czxid) && past.ctime === old.stat.ctimeMs;
+  return { path: old.path, isSame };
+}
+
+/** A znode of the ensemble that shows whether both have the same transaction. */
+interface Trace {
+  readonly path: string;
+  readonly isSame: boolean;
+}
+
+/** Reads znodes in their order, and returns the first result of `compare` that is not null. */
+async function firstTrace<Item extends { readonly path: string }, Result>(
+  client: ZooKeeper,
+  items: readonly Item[],
+  compare: (item: Item, now: Stat) => Result | null,
+): Promise<Result | null> {
+  for (let from = 0; from < items.length; from += walkLimits.batchZnodesMax) {
+    const results = await Promise.all(
+      items.slice(from, from + walkLimits.batchZnodesMax).map(async (item) => {
+        const stat = await client.exists(item.path).catch(unlessHidden(null));
+        return stat && compare(item, stat);
+      }),
+    );
+    for (const result of results) if (result !== null) return result;
+  }
+  return null;
 }
 
 /** Returns a handler for `catch` that skips a deleted or private znode. */

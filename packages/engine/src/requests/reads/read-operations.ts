@@ -3,6 +3,7 @@ import {
   accessNoticesPath,
   childPageMarker,
   ErrorCode,
+  historyIdPath,
   type JuteReader,
   JuteWriter,
   linearizableSync,
@@ -50,7 +51,7 @@ export function exists(
   const path = readPath(reader);
   const watch = reader.readBoolean();
   if (containsNul(reader.bytes, path)) return ErrorCode.badArguments;
-  if (asksForNotices(reader.bytes, path)) {
+  if (isPath(reader.bytes, path, noticesPath)) {
     connection.wantsAccessNotices = true;
     reply.writeBytes(emptyStat, 0, emptyStat.length);
     return ErrorCode.ok;
@@ -71,10 +72,20 @@ export function exists(
 }
 
 const noticesPath = utf8(accessNoticesPath);
+const historyPath = utf8(historyIdPath);
 const emptyStat = new Uint8Array(68);
 
-function asksForNotices(bytes: Uint8Array, { start, end }: PathRange): boolean {
-  return end - start === noticesPath.length && beginsWith(bytes, start, end, noticesPath);
+function isPath(bytes: Uint8Array, { start, end }: PathRange, wanted: Uint8Array): boolean {
+  return end - start === wanted.length && beginsWith(bytes, start, end, wanted);
+}
+
+/** See `protocol/history-id.ts`. */
+function writeHistoryId(state: ReplicaState, reply: JuteWriter): ErrorCode {
+  const id = state.historyId();
+  if (id === null) return ErrorCode.noNode;
+  reply.writeBuffer(utf8(id));
+  reply.writeBytes(emptyStat, 0, emptyStat.length);
+  return ErrorCode.ok;
 }
 
 /** getData: data and Stat. */
@@ -89,7 +100,10 @@ export function getData(
   const path = readPath(reader);
   const watch = reader.readBoolean();
   const node = findReadable(state, connection, reader.bytes, path);
-  if (node < 0) return node as ErrorCode;
+  if (node < 0)
+    return isPath(reader.bytes, path, historyPath)
+      ? writeHistoryId(state, reply)
+      : (node as ErrorCode);
   const length = state.tree.znodes.dataLength(node);
   if (length > state.limits.shortReplyBytes && admitsLong?.(connection) === false) return mustWait;
   if (watch && mayWatch) {
