@@ -90,7 +90,8 @@ async function compareDigests(source: Source, election: Election): Promise<Elect
     subtree.applyChange(change, transaction);
   }
   if (BigInt.asUintN(64, rest + sumOf(subtree)) !== after) return 'gap';
-  if (!hasJump) return 'proved';
+  // A tag records that a tool of Meerkat has written the multi, and these tools raise numbers.
+  if (!hasJump || transaction.tag !== undefined) return 'proved';
   // Only a multi can raise a number.
   return type === OpCode.multi ? 'unverified' : 'gap';
 }

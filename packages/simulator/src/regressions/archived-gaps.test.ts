@@ -18,7 +18,14 @@ import {
   subtreeAt,
 } from '@meerkat/archive';
 import type { ReplicaConfig } from '@meerkat/engine';
-import { asZxid, CreateFlag, makeZxid, OpCode, openAclUnsafe } from '@meerkat/protocol';
+import {
+  asZxid,
+  CreateFlag,
+  makeZxid,
+  OpCode,
+  openAclUnsafe,
+  writeChangeTag,
+} from '@meerkat/protocol';
 import { archivedMember } from '../backup/archived-member.ts';
 import { stageInMemory, stoppedMember } from '../backup/restore-operator.ts';
 import { ScriptedCluster } from '../ensemble/scripted-cluster.ts';
@@ -120,6 +127,26 @@ for (const [kind, first] of [
     assert.equal(await checkElection(memberSource(sound), whole), 'proved');
   });
 }
+
+test('an undo that raises the numbers of an old znode may begin an epoch', async () => {
+  const [type, writeRaises] = multi([raise(setData('/b', 'y'), 7), raise(create('/b/c'), 9)]);
+  const undo: Operation = [
+    type,
+    (writer) => {
+      writeRaises(writer);
+      writeChangeTag(writer, { firstZxid: 0, kind: 'undo', message: '' });
+    },
+  ];
+  const { sick, sound, lastZxid } = await setUp(setData('/a', 'new'), undo, { skipAcl: true });
+  assert.equal(await checkElection(memberSource(sick), { lastZxid, firstZxid }), 'gap');
+  const whole = { lastZxid: lastZxid + 1, firstZxid };
+  assert.equal(await checkElection(memberSource(sound), whole), 'proved');
+});
+
+test('the multi of an application that overwrites a lost write proves nothing', async () => {
+  const { sick, lastZxid } = await setUp(setData('/a', 'new'), multi([setData('/a', 'newer')]));
+  assert.equal(await checkElection(memberSource(sick), { lastZxid, firstZxid }), 'unverified');
+});
 
 test('failed requests have no digest, so the transactions around them decide', async () => {
   const { sick, sound, withoutEndAfter, lastZxid, write } = await setUp(
