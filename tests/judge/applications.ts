@@ -37,7 +37,7 @@ export class Applications {
   }
 
   /**
-   * Makes one write, by default a random one, in one of some subtrees. It leaves their roots in place.
+   * Makes one write, by default a random one, in one of some subtrees. Their roots stay.
    *
    * @returns its description; null if the subtrees have no znode that it applies to
    */

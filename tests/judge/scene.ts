@@ -1,4 +1,4 @@
-/** One seed: a tree, its applications, and the steps of an operator, with the checks of any step. */
+/** One seed: a tree, its applications, and the steps of an operator, with the checks of a step. */
 import assert from 'node:assert/strict';
 import { Draws } from '../support/draws.ts';
 import { type Applications, isOfTool, isQueue, setTwoValues, type Write } from './applications.ts';

@@ -101,6 +101,9 @@ export function soakAreas(seed, isRelease) {
     }),
     browsers: folder('browsers', 2),
     seeds: newSeeds(seed, isRelease),
+    judge: {
+      program: ['tests/judge/judge.ts', '--seed', `${seed}`, '--seeds', isRelease ? '1000' : '300'],
+    },
     fuzz: folder('fuzz', 1, { FUZZ_SEED: `${seed}` }),
     porcupine: folder('porcupine', 1),
     chaos: { program: ['tests/chaos/chaos.ts', '--minutes', '3', '--seed', `${seed}`] },

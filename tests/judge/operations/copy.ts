@@ -68,7 +68,7 @@ async function drawTransfer(
   const from = await drawSubject(scene);
   const [to, operator]: [string, Operator] = [drawTarget(scene, from), drawOperator(scene)];
   const call = scene.draws.oneIn(3)
-    ? http(operator, `POST /${route}?${new URLSearchParams({ from, to })}`)
+    ? http(operator, `POST /${route}?${new URLSearchParams({ from, to }).toString()}`)
     : shell(operator, [...words, from, to]);
   const mayRefuse =
     [from, to].some((root) => mayLackPermission(scene, operator, root)) ||

@@ -35,7 +35,7 @@ export async function undoForeignDeletion(scene: Scene): Promise<void> {
   throw new Fault('undo', 'no offered reading is the deletion', `it has ${count} znodes`);
 }
 
-/** A worker does its daily work, and perhaps deletes two subtrees. Only that may cause advice. */
+/** A worker does its daily work, and perhaps deletes two subtrees. `history` is asked about it. */
 export async function followHistory(scene: Scene): Promise<void> {
   const { draws, applications } = scene;
   const root = `${scene.base}/${scene.newName()}`;
@@ -46,11 +46,12 @@ export async function followHistory(scene: Scene): Promise<void> {
   for (const path of doomed) await applications.plant(draws, path);
   await scene.noteOthers(`create ${root} for a worker`);
   const since = `0x${(await zxidAfterNow(worker)).toString(16)}`;
-  const deleted: Edit[] = [];
+  const deletions = new Map<string, Edit[]>();
   for (const round of [0, 1]) {
     await takeAndReleaseLocks(scene, worker, `${root}/locks`);
     const path = doomed[round];
-    if (path !== undefined) deleted.push(...(await deleteRecursively(scene, worker, path, false)));
+    if (path !== undefined)
+      deletions.set(path, await deleteRecursively(scene, worker, path, false));
     await worker.setData(`${root}/setting`, applications.newValue());
     await scene.noteOthers('change a setting');
   }
@@ -62,8 +63,24 @@ export async function followHistory(scene: Scene): Promise<void> {
   if (!answer.isSuccess) throw new Fault('success', 'history fails without a reason');
   if (doomed.length === 0 && answer.undos.length > 0)
     throw new Fault('undo', 'history advises an undo of daily work');
-  scene.count(`history gives ${answer.undos.length > 0 ? '' : 'no '}advice`);
-  if (answer.undos.length > 0) await followAdvice(scene, draws.pick(answer.undos), deleted);
+  const [advice] = answer.undos;
+  if (advice !== undefined)
+    return await followAdvice(scene, advice, [...deletions.values()].flat());
+  for (const [path, edits] of deletions) await undoRow(scene, answer.output, path, edits);
+}
+
+/** The row of a deletion names the change that takes back exactly that deletion. */
+async function undoRow(
+  scene: Scene,
+  history: string,
+  root: string,
+  edits: readonly Edit[],
+): Promise<void> {
+  const rows = history.split('\n').map((line) => line.split('  '));
+  const [, change] = rows.find(([, , what]) => `${what} `.startsWith(`deleted ${root} `)) ?? [];
+  if (change === undefined) throw new Fault('success', 'history has no row for a deletion', root);
+  scene.count('undo of a row of history');
+  checkUndo(scene, edits, await runUndo(scene, ['undo', change, '--path', root], edits));
 }
 
 async function followAdvice(
@@ -86,6 +103,11 @@ async function followAdvice(
   await scene.tryQueue(step);
 }
 
+/** A queue has to stay one. */
+function newValueAt({ tree, applications }: Scene, path: string): string {
+  return applications.newValue(tree.get(path)?.value.split(' ')[0] || undefined);
+}
+
 async function zxidAfterNow(zk: ZooKeeper): Promise<bigint> {
   await zk.multi([{ op: 'check', path: '/', version: -1 }]);
   return zk.lastZxid;
@@ -106,9 +128,10 @@ async function deleteOnPurpose(scene: Scene, zk: ZooKeeper, root: string): Promi
   if (leaves.length === 0) return;
   const leaf = scene.draws.pick(leaves);
   await zk.delete(leaf);
-  await zk.setData(scene.base, scene.applications.newValue());
+  const other = scene.draws.pick([scene.base, root]);
+  await zk.setData(other, newValueAt(scene, other));
   const author = zk === scene.applications.zk ? 'a third session' : 'the same session';
-  await scene.noteOthers(`delete ${leaf} on purpose in ${author}, which then writes elsewhere`);
+  await scene.noteOthers(`delete ${leaf} on purpose in ${author}, which then sets ${other}`);
 }
 
 /**
@@ -140,10 +163,8 @@ async function deleteRecursively(
     edits.push(...(await scene.noteOthers(`delete ${batch.join(' ')}`)));
     if (paths.length === 0 || !draws.oneIn(4)) continue;
     const count = !isBusy && draws.oneIn(12) ? 1100 : 1;
-    const path = isBusy ? scene.base : draws.pick([scene.base, root]);
-    // A queue has to stay one.
-    const role = scene.tree.get(path)?.value.split(' ')[0] || undefined;
-    const set = () => (isBusy ? zk : applications.zk).setData(path, applications.newValue(role));
+    const path = draws.pick([scene.base, root]);
+    const set = () => (isBusy ? zk : applications.zk).setData(path, newValueAt(scene, path));
     await Promise.all(Array.from({ length: count }, set));
     await scene.noteOthers(`set ${path} ${count} times${isBusy ? ', in the same session' : ''}`);
   }

@@ -1,4 +1,4 @@
-/** The operator exports a subtree and imports it. The judge reads no export: its import shows it. */
+/** The operator exports a subtree and imports it. Only the import shows what the export has. */
 import { readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { isSame, isWithin, subtreeOf, type Tree, type Znode, znodeText } from '../ledger.ts';
@@ -59,7 +59,7 @@ async function exportSubtree(scene: Scene): Promise<Export | null> {
   const file = join(scene.site.folder, `${scene.base}-${scene.newName()}.jsonl`);
   const isHttp = scene.draws.oneIn(2);
   const call = isHttp
-    ? http(operator, `GET /export?${new URLSearchParams({ path: root })}`)
+    ? http(operator, `GET /export?${new URLSearchParams({ path: root }).toString()}`)
     : shell(operator, ['export', root, file]);
   const mayRefuse = mayLackPermission(scene, operator, root);
   const step = await scene.perform({ call, changes: [], busy: [root] });
@@ -95,7 +95,7 @@ function importCall({ draws }: Scene, file: string, path: string, flag: Flag): C
     open: ['-open', '&ignoreAcls'],
   }[flag];
   if (!draws.oneIn(3)) return shell('super', ['import', ...(option ? [option] : []), path, file]);
-  const request = `POST /import?${new URLSearchParams({ path })}${parameter ?? ''}`;
+  const request = `POST /import?${new URLSearchParams({ path }).toString()}${parameter ?? ''}`;
   return http('super', request, readFileSync(file, 'utf8'));
 }
 

@@ -59,7 +59,7 @@ export async function runUndo(
   const way = offered.includes('--source') ? 'files' : draws.pick(['member', 'files', 'http']);
   const words = way === 'files' ? [...offered, ...sourceOptions(scene)] : offered;
   const [, change = '', ...options] = offered;
-  const isPosted = way === 'http' && options.length === 0 && !/^(\/|0x)/.test(change);
+  const isPosted = way === 'http' && options.length === 0 && !change.startsWith('/');
   const apply = (...more: string[]): Call =>
     isPosted
       ? http('super', 'POST /undo', { change, apply: true })

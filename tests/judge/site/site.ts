@@ -1,4 +1,4 @@
-/** The server on which seeds run, with its users. It runs in this process, and serves many seeds. */
+/** The server of many seeds, with its users. It runs in this process. */
 import { hash } from 'node:crypto';
 import { writeFileSync } from 'node:fs';
 import { join } from 'node:path';

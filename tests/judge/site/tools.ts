@@ -75,9 +75,8 @@ export function http(operator: Operator, request: string, body?: string | object
       const output = await response.text().catch(() => null);
       if (output === null) return { isSuccess: false, status: 'broken off', output: '', undos: [] };
       const isJson = response.headers.get('content-type')?.startsWith('application/json');
-      const { change, hint = '' } = (isJson ? JSON.parse(output) : {}) as Record<string, string>;
-      const undos = change ? [['undo', change]] : undosIn(hint);
-      return { isSuccess: response.ok, status, output, undos };
+      const { change } = (isJson ? JSON.parse(output) : {}) as { change?: string | null };
+      return { isSuccess: response.ok, status, output, undos: change ? [['undo', change]] : [] };
     },
     async cancel({ adminUrl }) {
       await (await fetch(`${adminUrl}/api/v1/jobs/${job}`, { method: 'DELETE' })).text();

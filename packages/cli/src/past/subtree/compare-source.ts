@@ -87,7 +87,7 @@ interface LastWrite {
   readonly timeMs: number | null;
 }
 
-/** Returns the writes since the newest snapshot to the znodes that the source still has, last first. */
+/** Returns the writes since the newest snapshot to the znodes that remain, newest first. */
 async function lastWrites(source: Source, throughZxid: Zxid): Promise<LastWrite[]> {
   const snapshot = (await source.snapshots()).findLast(({ zxid }) => zxid <= throughZxid);
   const [ofData, ofChildren] = [new PathMap<LastWrite>(), new PathMap<LastWrite>()];
