@@ -14,6 +14,8 @@ const cases: readonly (readonly [string, readonly string[]])[] = [
   ['get "/t', ['get', '/t']],
   ['get \'/t"', ['get', '/t"']],
   ['"ls" \'/\'', ['ls', '/']],
+  ['deleteall /app\u00a0old', ['deleteall', '/app\u00a0old']],
+  ['set /a 北京\u3000朝阳区\u3000', ['set', '/a', '北京\u3000朝阳区\u3000']],
   ["set /a it's", ['set', '/a', "it's"]],
 ];
 

@@ -64,6 +64,10 @@ peerTest('the shell serves a person at a terminal', ['util-linux'], async (t) =>
       new RegExp(`0x${zk.sessionId.toString(16)} +127\\.0\\.0\\.1:`),
     );
   });
+  await t.test('a line separator of Unicode stays in a pasted value', async () => {
+    await terminal.type('create /text first\u2028second\r', /Created \/text/);
+    assert.equal((await zk.getData('/text')).text, 'first\u2028second');
+  });
   await t.test('pasted lines are executed before Ctrl-D ends the shell', async () => {
     await terminal.type(`create /x\rmv /x /y\r${ctrlD}`, /Moved 1 znode/);
     assert.equal(await terminal.exited, 0);

@@ -1,4 +1,4 @@
-import { createInterface, type Interface } from 'node:readline';
+import { createInterface, type Interface, type Key } from 'node:readline';
 import { callbackify } from 'node:util';
 import { type Shell, shellLimits } from '@meerkat/shell';
 import { clearStatus } from '../../base/terminal/status-line.ts';
@@ -38,6 +38,7 @@ export class Terminal implements Dialogue {
     });
     this.#readline = readline;
     this.#shell = shell;
+    this.#input.prependListener('keypress', (text, key) => keepSeparator(readline, text, key));
     readline.on('line', (line) => this.#lines.push(line));
     readline.once('close', () => {
       this.#readline = undefined;
@@ -133,6 +134,16 @@ export class Terminal implements Dialogue {
     this.#readline?.setPrompt(this.#shell?.prompt ?? '');
     this.#readline?.prompt(true);
   }
+}
+
+/** Readline ends a line at U+2028 and U+2029, which pasted text can have. zkCli keeps them. */
+function keepSeparator(readline: Interface, text: string | undefined, key: Key): void {
+  if (text !== '\u2028' && text !== '\u2029') return;
+  const { line, cursor } = readline;
+  const longer = line.slice(0, cursor) + text + line.slice(cursor);
+  Object.assign(readline, { line: longer, cursor: cursor + 1 });
+  // Readline ignores a control key that it does not know.
+  key.ctrl = true;
 }
 
 function clearLine(readline: Interface): void {
