@@ -1,3 +1,4 @@
+import { isBytes } from './bytes.ts';
 import { BadArgumentsError } from './errors.ts';
 import { isNearMiss } from './near-misses.ts';
 
@@ -219,7 +220,7 @@ function wrongShapeOf(options: unknown, forNumber: string): string | null {
     return `a ${typeof options}, expected { watch: (event) => … }. The result is a promise`;
   if (typeof options !== 'object') return `a ${typeof options}, expected an object`;
   if (Array.isArray(options)) return 'an array, expected { acl }';
-  if (options instanceof Uint8Array) return 'bytes, expected { data }';
+  if (isBytes(options)) return 'bytes, expected { data }';
   return options instanceof AbortSignal ? 'a signal, expected { signal }' : null;
 }
 

@@ -1,6 +1,7 @@
 import { utf8Bytes } from '@meerkat/protocol';
 import { type Acl, aclProblem } from '../base/acl.ts';
 import { badArgument, isWholeNumber, wholeNumberFrom } from '../base/arguments.ts';
+import { isBytes } from '../base/bytes.ts';
 import { BadArgumentsError } from '../base/errors.ts';
 import { type ClientLimits, defaultLimits } from '../base/limits.ts';
 import type { ListenerErrorHandler } from '../base/listeners.ts';
@@ -134,7 +135,7 @@ export function validateCredential(credential: Credential, bytesMax: number): vo
   if (typeof scheme !== 'string' || scheme === '')
     throw badArgument('authenticate', 'scheme', scheme, 'the name of a scheme');
   // The credentials are a secret and must not appear in the message.
-  if (typeof auth !== 'string' && !(auth instanceof Uint8Array)) {
+  if (typeof auth !== 'string' && !isBytes(auth)) {
     throw badArgument('authenticate', 'the type of auth', typeof auth, 'a string or a Uint8Array');
   }
   const bytes = credentialHeadBytes + utf8Bytes(scheme);
@@ -234,7 +235,7 @@ function validSession(session: SessionTicket): SessionTicket {
   const { id, password } = session;
   if (typeof id !== 'bigint' || BigInt.asIntN(64, id) !== id)
     throw badOption('session.id', id, 'a signed 64-bit bigint');
-  if (!(password instanceof Uint8Array) || password.length > passwordBytesMax)
+  if (!isBytes(password) || password.length > passwordBytesMax)
     throw badOption('the type of session.password', typeof password, 'a Uint8Array of 16 bytes');
   return { id, password: password.slice() };
 }

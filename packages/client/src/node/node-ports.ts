@@ -1,8 +1,10 @@
 import { randomInt } from 'node:crypto';
 import dns from 'node:dns';
 import { createConnection } from 'node:net';
+import { uptime } from 'node:os';
 import { performance } from 'node:perf_hooks';
 import type { ClientPorts, HostPort, Resolver, Stream, StreamHandler } from '../base/ports.ts';
+import { bootClock } from './boot-clock.ts';
 import { kerberos } from './kerberos.ts';
 import { SocketStream } from './socket-stream.ts';
 
@@ -14,7 +16,11 @@ interface NodePorts extends ClientPorts {
 export const nodePorts: NodePorts = {
   transport: { dial },
   clock: {
-    nowMs: () => performance.now(),
+    nowMs: bootClock({
+      monotonicMs: () => performance.now(),
+      dateMs: () => Date.now(),
+      uptimeMs: () => 1000 * uptime(),
+    }),
     startTimer: (delayMs, callback) => setTimeout(callback, delayMs),
     cancelTimer: (handle) => clearTimeout(handle as NodeJS.Timeout),
     // A tick scheduled by a microtask runs after all microtasks. So calls made in response to the

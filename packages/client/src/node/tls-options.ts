@@ -4,6 +4,7 @@ import { errorText } from '@meerkat/protocol';
 import { fileLimits, plainStore, readBytes } from '@meerkat/protocol/node';
 import { type KeyAndChain, readKeyStore, readTrustStore } from '@meerkat/security/tls/stores';
 import { Trust } from '@meerkat/security/tls/trust';
+import { isBytes } from '../base/bytes.ts';
 import { BadArgumentsError } from '../base/errors.ts';
 import { ofParts, validateOptions } from '../base/option-spellings.ts';
 
@@ -118,7 +119,7 @@ export function validateTls(options: TlsOptions): void {
   const files = [...authorities, cert, key, keyStore?.store, trustStore?.store];
   for (const file of files) {
     if (file === undefined || typeof file === 'string') continue;
-    if (file instanceof URL || file instanceof Uint8Array) continue;
+    if (file instanceof URL || isBytes(file)) continue;
     throw badTls('tls', `a file of type ${typeof file}`, 'a path, a URL, PEM text or bytes');
   }
 }
@@ -172,7 +173,7 @@ async function readTlsFile(name: string, file: TlsFile): Promise<Buffer> {
     throw badTls(`tls.${name}`, 'a text without -----BEGIN', 'a path or PEM text');
   }
   try {
-    const isContent = file instanceof Uint8Array;
+    const isContent = isBytes(file);
     return plainStore(
       isContent ? Buffer.from(file) : await readBytes(file, fileLimits.storeBytesMax),
     );
@@ -201,7 +202,7 @@ function describeFiles(options: TlsOptions): string {
 }
 
 function describeFile(file: TlsFile): string {
-  if (file instanceof Uint8Array) return `${file.length} bytes`;
+  if (isBytes(file)) return `${file.length} bytes`;
   if (file instanceof URL) return file.href;
   return isPem(file) ? 'PEM text' : file;
 }

@@ -1,12 +1,12 @@
 import { badArgument } from '../base/arguments.ts';
+import { isBytes } from '../base/bytes.ts';
 
 /** Data to store: bytes, text (stored as UTF-8), or null (for ZooKeeper not the same as empty). */
 export type Data = Uint8Array | string | null;
 
 /** Converts data to bytes. */
 export function toBytes(data: Data): Uint8Array | null {
-  if (data === null || data instanceof Uint8Array) return data;
-  return encoder.encode(data);
+  return typeof data === 'string' ? encoder.encode(data) : data;
 }
 
 /** Converts bytes to text, and null to ''. */
@@ -22,7 +22,7 @@ export function isEqual(one: Uint8Array | null, two: Uint8Array | null): boolean
 
 /** @throws BadArgumentsError when the data is neither bytes, text nor null */
 export function validateData(data: Data, action: string, path: string): void {
-  if (data === null || data instanceof Uint8Array || typeof data === 'string') return;
+  if (data === null || isBytes(data) || typeof data === 'string') return;
   const expected = 'a Uint8Array, a string or null';
   throw badArgument(`${action} ${path}`, 'the type of the data', typeof data, expected, path);
 }

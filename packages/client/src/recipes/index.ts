@@ -101,6 +101,7 @@ export {
   type DelayQueueOptions,
   PriorityQueue,
   type Work,
+  type WorkOptions,
   WorkQueue,
   type WorkQueueOptions,
   type WorkSource,

@@ -52,6 +52,12 @@ for (const text of [
   'a/b/',
   'a//b',
   '[::1]:x',
+  'a:2181;b:2181',
+  'a b',
+  'a:2181，b:2181',
+  'a:2181?backup=b:2181',
+  'a：2181',
+  'a:2181.b:2181',
 ]) {
   test(`parseConnectString() rejects the connect string "${text}"`, () => {
     assert.throws(

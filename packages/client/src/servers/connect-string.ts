@@ -59,13 +59,22 @@ function parseSrvName(text: string, connectString: string): string {
 }
 
 function parseServer(part: string, connectString: string): HostPort {
+  // No name has these. They are a mistaken separator, as in `a;b`, `a b` or Dubbo's `a?backup=b`.
+  if (/[\s;?&=|，、；：]/.test(part))
+    throw invalidConnectString(connectString, 'host:port, with a comma (,) between the servers');
   const bracketed = /^\[([^\]]+)\](?::(.*))?$/.exec(part);
   if (bracketed !== null) {
     return { host: bracketed[1] ?? '', port: parsePort(bracketed[2], connectString) };
   }
   const colon = part.lastIndexOf(':');
   // An IPv6 address without brackets has several colons, and no port.
-  if (colon === -1 || part.indexOf(':') !== colon) return { host: part, port: defaultPort };
+  if (colon === -1 || URL.canParse(`http://[${part.replace(/%.*/, '')}]`))
+    return { host: part, port: defaultPort };
+  if (part.indexOf(':') !== colon)
+    throw invalidConnectString(
+      connectString,
+      'a comma (,) between the servers, and brackets around an IPv6 address with a port',
+    );
   if (colon === 0) throw invalidConnectString(connectString, 'a host before each port');
   return { host: part.slice(0, colon), port: parsePort(part.slice(colon + 1), connectString) };
 }

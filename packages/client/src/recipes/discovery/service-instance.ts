@@ -55,6 +55,11 @@ export interface ServiceDescription {
   readonly zone?: string;
   /** Further JSON fields. The keys `weight`, `zone` and `@class` are reserved. */
   readonly metadata?: Readonly<Record<string, unknown>>;
+  /**
+   * The whole payload, as JSON, in place of `weight`, `zone` and `metadata`. A Java program that
+   * reads a typed payload, as Spring Cloud does, needs its own `@class` there.
+   */
+  readonly payload?: unknown;
   /** Default `dynamic`. */
   readonly type?: 'dynamic' | 'static';
   readonly uriSpec?: string;
@@ -96,7 +101,13 @@ export function createInstance(
     throw badArgument(`register ${name}`, 'metadata key', key, 'one that is not reserved');
   }
   const { registrationTimeMs } = registered;
-  const extra = { weight, zone, metadata, payload: payloadOf({ weight, zone, metadata }) };
+  const own = payloadOf({ weight, zone, metadata });
+  if (description.payload !== undefined && own !== null) {
+    const expected = 'none beside weight, zone or metadata, which are fields of the payload';
+    throw badArgument(`register ${name}`, 'payload', description.payload, expected);
+  }
+  const payload = description.payload ?? own;
+  const extra = { ...fieldsOf(payload), payload };
   const fields = { address, port, sslPort, type, uriSpec, enabled: true };
   return { name, id, ...fields, ...extra, registrationTimeMs };
 }
@@ -119,11 +130,6 @@ export function encodeInstance(instance: ServiceInstance): string {
 export function decodeInstance(bytes: Uint8Array | null, path: string): ServiceInstance {
   const read = parse(bytes, path);
   const payload = 'payload' in read ? read.payload : null;
-  const members = isObject(payload) ? payload : {};
-  const metadata = Object.fromEntries(
-    Object.entries(members).filter(([key]) => !reservedKeys.includes(key)),
-  );
-  const weight = Number(members.weight ?? 1);
   const type = Object.entries(javaTypes).find(([, java]) => java === read.serviceType)?.[0];
   return {
     name: textOf(read.name) ?? '',
@@ -131,9 +137,7 @@ export function decodeInstance(bytes: Uint8Array | null, path: string): ServiceI
     address: textOf(read.address),
     port: numberOf(read.port),
     sslPort: numberOf(read.sslPort),
-    weight: Number.isFinite(weight) && weight >= 0 ? weight : 1,
-    zone: textOf(members.zone),
-    metadata,
+    ...fieldsOf(payload),
     payload,
     registrationTimeMs: numberOf(read.registrationTimeUTC) ?? 0,
     type: (type as ServiceType | undefined) ?? 'dynamic',
@@ -152,17 +156,21 @@ export function uriOf(
   instance: ServiceInstance,
   variables: Readonly<Record<string, string | number>> = {},
 ): string {
-  const { sslPort } = instance;
-  const defaultSpec = `{scheme}://{address}:{${sslPort === null ? 'port' : 'ssl-port'}}`;
+  // Some programs, such as Druid, register a port that they do not use as -1.
+  const [hasSsl, hasPlain] = [instance.sslPort, instance.port].map((port) => (port ?? -1) >= 0);
+  const address = String(variables.address ?? instance.address);
+  const host = address.includes(':') && !address.startsWith('[') ? '[{address}]' : '{address}';
+  const port = hasSsl ? ':{ssl-port}' : hasPlain || 'port' in variables ? ':{port}' : '';
+  const defaultSpec = `{scheme}://${host}${port}`;
   const fields: Readonly<Record<string, string | number | null>> = {
     '[': '{',
     ']': '}',
-    scheme: sslPort === null ? 'http' : 'https',
+    scheme: hasSsl ? 'https' : 'http',
     name: instance.name,
     id: instance.id,
     address: instance.address,
     port: instance.port,
-    'ssl-port': sslPort,
+    'ssl-port': instance.sslPort,
     'registration-time-utc': instance.registrationTimeMs,
     'service-type': javaTypes[instance.type].toLowerCase(),
     ...variables,
@@ -194,6 +202,17 @@ function payloadOf(fields: Pick<ServiceInstance, 'weight' | 'zone' | 'metadata'>
   if (zone !== null) payload.zone = zone;
   Object.assign(payload, metadata);
   return Object.keys(payload).length === 0 ? null : payload;
+}
+
+/** The inverse of `payloadOf`, for any payload. */
+function fieldsOf(payload: unknown): Pick<ServiceInstance, 'weight' | 'zone' | 'metadata'> {
+  const members = isObject(payload) ? payload : {};
+  const metadata = Object.fromEntries(
+    Object.entries(members).filter(([key]) => !reservedKeys.includes(key)),
+  );
+  const weight = Number(members.weight ?? 1);
+  const isValid = Number.isFinite(weight) && weight >= 0;
+  return { weight: isValid ? weight : 1, zone: textOf(members.zone), metadata };
 }
 
 /**
@@ -261,6 +280,7 @@ const descriptionKeys = [
   'weight',
   'zone',
   'metadata',
+  'payload',
   'type',
   'uriSpec',
 ];

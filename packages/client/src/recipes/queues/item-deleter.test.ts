@@ -132,3 +132,21 @@ test('the error for an item that cannot be decoded has its bytes', async () => {
     ({ data }: { data: Uint8Array }) => textOf(data) === 'other bytes',
   );
 });
+
+test('a worker reports an item that it cannot decode, and goes on', async () => {
+  for (const options of [{}, { lockPath: '/locks' }]) {
+    const [, zk] = await serverAndTwoClients();
+    const queue = new WorkQueue(zk, '/q', options);
+    await zk.create('/q/queue-', 'other bytes', {
+      mode: 'persistentSequential',
+      parents: 'persistent',
+    });
+    await queue.put('good');
+    const reported: unknown[] = [];
+    for await (const work of queue.work({ onError: ({ path }) => reported.push(path) })) {
+      assert.deepEqual(work.items.map(textOf), ['good']);
+      break;
+    }
+    assert.deepEqual(reported, ['/q/queue-0000000000']);
+  }
+});

@@ -1,5 +1,6 @@
 import type { Acl } from '../../base/acl.ts';
 import { badArgument } from '../../base/arguments.ts';
+import { DataInconsistencyError } from '../../base/errors.ts';
 import { ofConstructors, validateOptions } from '../../base/option-spellings.ts';
 import type { ZooKeeper } from '../../client/zookeeper.ts';
 import type { Data } from '../../operations/values.ts';
@@ -18,6 +19,16 @@ export interface WorkQueueOptions {
   readonly lockPath?: string;
   /** The ACL of the items and of missing parents. Default: the client's `defaultAcl`. */
   readonly acl?: Acl;
+}
+
+/** Options of `work`. */
+export interface WorkOptions {
+  readonly signal?: AbortSignal;
+  /**
+   * Receives the error of each item that cannot be decoded, with its bytes as `data`. Default: a
+   * warning of the process.
+   */
+  readonly onError?: (error: DataInconsistencyError) => void;
 }
 
 /** Work that was taken from a queue. `await using` releases it unless it is `done`. */
@@ -97,18 +108,20 @@ export abstract class WorkSource {
 
   /**
    * Yields work until the signal aborts. Releases the previous work if it is not `done` when the
-   * loop continues.
+   * loop continues. An item that cannot be decoded is reported, and the loop goes on.
    */
-  async *work(
-    options: { readonly signal?: AbortSignal } = {},
-  ): AsyncGenerator<Work, void, undefined> {
+  async *work({ onError, ...options }: WorkOptions = {}): AsyncGenerator<Work, void, undefined> {
     for (;;) {
       let work: Work;
       try {
         work = await this.take(options);
       } catch (error) {
-        if (options.signal?.aborted) return;
-        throw error;
+        const isBadItem = error instanceof DataInconsistencyError && 'data' in error;
+        if (!isBadItem && options.signal?.aborted) return;
+        if (!isBadItem) throw error;
+        if (onError) onError(error);
+        else this.#zk.ports.warn?.(`${error.message}. The worker goes on with the next item.`);
+        continue;
       }
       try {
         yield work;
