@@ -157,6 +157,7 @@ test('an operator finds, confines and stops a client through any member', async 
       await refused(ann.send('GET', '/znodes/ann'), 403, 'FORBIDDEN');
       assert.match((await meerkat('rules', 'remove', 'digest:ann')).stderr, /Add the kind/);
       await meerkat('rules', 'remove', 'digest:ann', 'block');
+      assert.match((await meerkat('rules', 'remove', 'digest:ann')).stderr, /no block or limit/);
       await ann.get('/znodes/ann');
       await refused(ann.send('GET', '/znodes/secret'), 403, 'NOAUTH');
     },

@@ -164,7 +164,7 @@ test('a rule shares a subtree only if it names that subtree', async () => {
   await meerkat('rules confine x509:CN=reports / --read /billing');
   assert.equal((await reports.getData('/billing/key')).text, 'secret');
   await assert.rejects(reports.setData('/billing/key', 'x'), NoAuthError);
-  await meerkat('rules remove x509:CN=reports');
+  await meerkat('rules remove x509:CN=reports confine');
 });
 
 test('a new user gets a subtree that is in use only after it was handed over', async () => {

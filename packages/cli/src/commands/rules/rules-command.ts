@@ -18,7 +18,7 @@ Examples:
   meerkat rules block 10.0.3.7 --for 10m
   meerkat rules limit x509:CN=orders --requests 500 --bytes 1000000
   meerkat rules confine x509:CN=kafka /kafka --read /shared --dry-run
-  meerkat rules remove 10.0.3.7 block         the kind only if it has several rules
+  meerkat rules remove 10.0.3.7 block         the kind for a confinement, or one of several rules
 `;
 
 interface RulesOptions extends AdminOptions {

@@ -104,10 +104,14 @@ function ruleOf(body: RuleBody, rules: readonly Rule[]): Rule {
   return Object.assign({ kind, client }, lists, kept, rule, end) as Rule;
 }
 
-/** Without a kind, the end of a block could also end a confinement by mistake. */
+/** A confinement ends only by its kind: a request for a block may come after that has run out. */
 function without(rules: readonly Rule[], { client, kind }: RuleRemoval): Rule[] {
   const found = rules.filter((rule) => rule.client === client && rule.kind === (kind ?? rule.kind));
   const kinds = new Set(found.map((rule) => rule.kind));
+  if (kind === undefined && kinds.size === 1 && kinds.has('confine')) {
+    const hint = 'To end its confinement, and open its subtrees to others, add the kind: confine.';
+    throw new ApiError('NOTFOUND', `Cannot remove a rule: ${client} has no block or limit.`, hint);
+  }
   if (kinds.size === 1) return rules.filter((rule) => !found.includes(rule));
   if (kinds.size > 1) {
     const hint = `Add the kind: ${[...kinds].join(' or ')}.`;
@@ -150,7 +154,7 @@ const schemas = {
     ...ofChange,
   },
   remove: {
-    summary: 'Removes a rule. A client with several needs the kind',
+    summary: 'Removes a rule. A confinement, and one of several rules, needs its kind',
     body: RuleRemoval,
     ...ofChange,
   },
