@@ -113,7 +113,7 @@ async function bundle(name, entries, options) {
     sourcemap: true,
     banner: {
       // For CommonJS dependencies.
-      js: "const require = process.getBuiltinModule('module').createRequire(import.meta.url);",
+      js: "const require = process.getBuiltinModule?.('module').createRequire(import.meta.url);",
     },
     ...options,
     metafile: true,

@@ -3,15 +3,20 @@
 // (tools/build/prepare.mjs). This file is JavaScript, because Node.js runs no TypeScript below
 // node_modules.
 import { existsSync } from 'node:fs';
-import { enableCompileCache } from 'node:module';
+import module from 'node:module';
 
 const shipped = '../../../.build/package/node_modules/@meerkat/cli/bin/meerkat.js';
 
-if (existsSync(new URL('../src', import.meta.url))) {
+if (Number.parseInt(process.versions.node, 10) < 26) {
+  console.error(
+    `Cannot start Meerkat: ${process.execPath} is Node.js ${process.versions.node}. Put Node.js 26 or later first on the PATH`,
+  );
+  process.exitCode = 1;
+} else if (existsSync(new URL('../src', import.meta.url))) {
   // Enabled before the first TypeScript file, so that a warm start needs no parser of TypeScript.
   const { compileCache, ownsClone } = await import('../../../tools/shared/set-up.mjs');
   if (ownsClone) {
-    enableCompileCache(compileCache);
+    module.enableCompileCache(compileCache);
     // Threads find the cache only through this variable.
     process.env.NODE_COMPILE_CACHE ??= compileCache;
   }

@@ -1,20 +1,12 @@
-// Entry point of the `meerkat` command. `meerkat server` without options skips the command-line
-// parser, so that the server starts faster.
-import { followParent, ignoreSignals } from './base/daemon.ts';
-import { yieldMemory } from './base/yield-memory.ts';
-import { startServer } from './commands/server/start-server.ts';
-
-const [command, ...args] = process.argv.slice(2);
-if (/^(server|ensemble|backup (run|supervised|drill))( |$)/.test(`${command} ${args[0]}`))
-  ignoreSignals();
-followParent();
-if (command === 'server' && args.every((arg) => !arg.startsWith('-'))) {
-  await startServer(args);
+// Entry point of the `meerkat` command. It loads nothing before it has checked the version of
+// Node.js, because an older one fails somewhere later, with an error that does not name the cause.
+const { node, bun, deno } = process.versions;
+if (Number.parseInt(node, 10) < 26 && (bun ?? deno) === undefined) {
+  console.error(
+    `Cannot start Meerkat: ${process.execPath} is Node.js ${node}. Put Node.js 26 or later first on the PATH`,
+  );
+  process.exit(1);
 }
-// Operators run these beside a full server, where even their own code may not fit.
-if (
-  /^(doctor|history|locks|log|rules|sessions|shell|snapshot|status|top|undo)$/.test(command ?? '')
-)
-  await yieldMemory(process.pid, 1000);
-const { runProgram } = await import('./program.ts');
-await runProgram(process.argv);
+await import('./run-command.ts');
+
+export {};

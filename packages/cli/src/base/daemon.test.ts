@@ -16,9 +16,13 @@ const program = `
   console.error('ready');`;
 
 /** Runs the program below a shell, as npx does. Returns the signal with which it stops itself. */
-async function stopAfter(starter: string, signal: 'SIGHUP' | 'SIGTERM'): Promise<string> {
+async function stopAfter(
+  starter: string,
+  signal: 'SIGHUP' | 'SIGTERM',
+  script = "'meerkat'",
+): Promise<string> {
   const words = ['"$@"; exit', 'sh', process.execPath, '--input-type=module', '-e', program];
-  const env = { ...process.env, npm_lifecycle_event: starter };
+  const env = { ...process.env, npm_lifecycle_event: starter, npm_lifecycle_script: script };
   const shell = spawn('sh', ['-c', ...words], { env, detached: true });
   await once(shell.stderr, 'data');
   // A hang-up reaches the whole process group.
@@ -35,4 +39,8 @@ test('under npx, a daemon stops with its parent, but not after a hang-up', onUni
 
 test('a child of meerkat stops with its parent also after a hang-up', onUnix, async () => {
   assert.equal(await stopAfter(endsWithParent.npm_lifecycle_event, 'SIGHUP'), 'SIGTERM');
+});
+
+test('a daemon outlives a script that npx has run', onUnix, async () => {
+  assert.equal(await stopAfter('npx', 'SIGTERM', "'set-up-meerkat'"), '');
 });

@@ -28,18 +28,25 @@ export function ignoreSignals(): void {
   });
 }
 
+/** Whether npx has started this very command. A script that npx runs passes its variables on. */
+export function isRunByNpx(): boolean {
+  const { npm_lifecycle_event: event, npm_lifecycle_script: script = '' } = process.env;
+  return event === 'npx' && /(^|[\\/'"])meerkat(\.m?js)?['"]?$/.test(script);
+}
+
 /**
  * Takes the end of the parent for SIGTERM, under npx and with `endsWithParent`. npx puts a shell
  * between itself and this process, and a signal to npx ends that shell and goes no further. A
  * hang-up ends both even under `nohup`, so it does not count.
  */
 export function followParent(): void {
-  const starter = process.env.npm_lifecycle_event;
-  if (starter !== 'npx' && starter !== endsWithParent.npm_lifecycle_event) return;
+  const isChild = process.env.npm_lifecycle_event === endsWithParent.npm_lifecycle_event;
+  if (!isChild && !isRunByNpx()) return;
   const parent = process.ppid;
   const stop = (): void => {
-    const isHangUp = performance.now() - hangUpMs < cliLimits.hangUpMs;
-    if (starter !== 'npx' || !isHangUp) process.kill(process.pid, 'SIGTERM');
+    if (!isChild && performance.now() - hangUpMs < cliLimits.hangUpMs) return;
+    if (!isChild) console.error('Meerkat stops, because npx has started it and has ended.');
+    process.kill(process.pid, 'SIGTERM');
   };
   const watch = setInterval(() => {
     if (process.ppid === parent) return;

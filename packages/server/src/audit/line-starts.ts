@@ -30,13 +30,13 @@ export class LineStarts {
   appendTo(lines: LineBuffer, operation: Uint8Array): void {
     const client = this.#client;
     const time = this.#time;
-    if (operation === client.operation && time.length === client.time.length) {
-      if (time !== client.time) client.start.set(time);
+    if (operation === client.operation && time.length === client.timeBytes) {
+      client.start.set(time);
     } else {
-      client.start = Buffer.concat([time, client.text, operation]);
+      client.start = unpooled(Buffer.concat([time, client.text, operation]));
       client.operation = operation;
     }
-    client.time = time;
+    client.timeBytes = time.length;
     lines.append(client.start);
   }
 
@@ -49,8 +49,8 @@ export class LineStarts {
     const ids = Array.from({ length: origin.readInt() }, () => readId(origin));
     const user = ids.length === 0 ? this.#serverUser : ids;
     const text = this.#format.origin({ session: formatLong(sessionHi, sessionLo), user });
-    const record = Buffer.from(bytes.subarray(position, position + remaining));
-    const client = newClient(record, Buffer.from(text));
+    const record = unpooled(bytes.subarray(position, position + remaining));
+    const client = newClient(record, unpooled(Buffer.from(text)));
     if (this.#clients.size >= serverLimits.auditClientsMax) this.#clients.clear();
     this.#clients.set(sessionLo, client);
     return client;
@@ -61,14 +61,19 @@ interface Client {
   /** Its session and identities, as recorded and as printed. */
   readonly record: Uint8Array;
   readonly text: Uint8Array;
-  /** The start of its last line, and the parts before and after `text`. */
+  /** The start of its last line, the length of the time in it, and the part after `text`. */
   start: Uint8Array;
-  time: Uint8Array;
+  timeBytes: number;
   operation: Uint8Array;
 }
 
 function newClient(record: Uint8Array, text: Uint8Array): Client {
-  return { record, text, start: empty, time: empty, operation: empty };
+  return { record, text, start: empty, timeBytes: 0, operation: empty };
+}
+
+/** Copies bytes that are kept for long. A short `Buffer` keeps its whole pool of 64 KiB alive. */
+function unpooled(bytes: Uint8Array): Uint8Array {
+  return new Uint8Array(bytes);
 }
 
 /** Faster than `Buffer.compare` for a few dozen bytes. */

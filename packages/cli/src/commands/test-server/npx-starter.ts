@@ -1,5 +1,6 @@
 import { execFileSync } from 'node:child_process';
 import { readFileSync } from 'node:fs';
+import { isRunByNpx } from '../../base/daemon.ts';
 
 /** A running process. */
 interface ProcessInfo {
@@ -18,7 +19,7 @@ const ancestorsMax = 3;
  * @returns null when npx did not start this process, or its parent cannot be found
  */
 export function findNpxParent(): number | null {
-  if (process.env.npm_lifecycle_event !== 'npx') return null;
+  if (!isRunByNpx()) return null;
   let pid = process.ppid;
   for (let count = 0; count < ancestorsMax && pid > 1; count++) {
     const ancestor = readProcess(pid);

@@ -29,7 +29,8 @@ export class HandshakeGate {
   constructor(plain: Socket, startTls: StartTls, received: Uint8Array, guard: GateGuard) {
     this.#guard = guard;
     // Node would pass the bytes that the socket has read ahead to OpenSSL by itself.
-    const ahead = plain.readableLength > 0 ? [plain.pause().read() as Buffer] : [];
+    const ahead =
+      plain.readableLength > 0 ? [plain.pause().read(plain.readableLength) as Buffer] : [];
     this.#held = Buffer.concat([received, ...ahead]);
     this.#tls = HandFedTls.supports(plain)
       ? new HandFedTls(plain, startTls)
