@@ -215,6 +215,18 @@ describe('an undo takes back exactly one change', () => {
     assert.equal(await zk.exists('/f'), null);
   });
 
+  test('another write of the same session, anywhere, gives a deletion two readings', async () => {
+    await create('/g', 'revoked', 'kept');
+    await zk.delete('/g/revoked');
+    await zk.create('/g-elsewhere');
+    await zk.deleteTree('/g');
+    const { readings } = await refused(undo({ path: '/g' }), 409, 'AMBIGUOUS');
+    assert.deepEqual(
+      readings?.map(({ count }) => count),
+      [2, 3],
+    );
+  });
+
   test('released locks cause no advice, no warning and no refusal', async () => {
     await create('/app', 'setting');
     await zk.setData('/app', 'wrong');

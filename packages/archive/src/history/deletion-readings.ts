@@ -4,12 +4,12 @@ import {
   type ChangeId,
   formatChangeId,
   formatZxid,
+  isInSubtree,
   OpCode,
   PathSet,
 } from '@meerkat/protocol';
 import { ArchiveError } from '../base/archive-error.ts';
-import type { Stamp } from '../base/point.ts';
-import type { Transaction } from '../base/transaction.ts';
+import type { Change, Transaction } from '../base/transaction.ts';
 import { isOfChange, type UndoRequest } from '../base/undo-request.ts';
 import { resolvePoint } from '../source/resolve-point.ts';
 import { IncompleteSourceError, type Source } from '../source/source.ts';
@@ -64,43 +64,78 @@ export async function deletionEndingWith(
   path: string,
   last: Transaction,
 ): Promise<UndoRequest> {
-  const { session, zxid: lastZxid, timeMs } = last;
-  let long: Reading = {
-    path,
-    sessions: [session],
-    firstZxid: lastZxid,
-    lastZxid,
-    timeMs,
-    count: 0,
-  };
-  let short: Reading | undefined;
-  const query = { paths: selectSubtree(path), throughZxid: lastZxid, newestFirst: true };
-  for await (const result of pathTransactions(search, query)) {
-    const first = { zxid: long.firstZxid, timeMs: long.timeMs };
-    if (isGap(result)) {
-      if (short === undefined && !(await isStartOfHistory(result, source)))
-        requireQuietStart(source, path, first, await search.read(result.beforeZxid));
-      break;
-    }
-    const isOwn = result.session === session && result.type !== OpCode.closeSession;
-    if (first.timeMs - result.timeMs > horizonMs) break;
-    if (
-      result.zxid < lastZxid &&
-      result.changes.some((each) => each.path === path && each.type === 'create')
-    )
-      break;
-    const isLock = result.changes.every((each) => 'kind' in each && each.kind === 'ephemeral');
-    if (!isOwn || isLock) continue;
-    const count = result.changes.filter(({ type }) => type === 'delete').length;
-    // A tagged change is another one, unless ZooKeeper has taken the lead in the middle of it.
-    if (isPause(first, result) || count === 0 || result.tag !== undefined) short ??= long;
-    if (count > 0)
-      long = { ...long, firstZxid: result.zxid, timeMs: result.timeMs, count: long.count + count };
-  }
-  if (short === undefined || short === long) return requestOf(long);
+  const { session, zxid, timeMs } = last;
+  const end = { path, sessions: [session], firstZxid: zxid, lastZxid: zxid, timeMs, count: 0 };
+  const short = await lastRun(source, search, extended(end, last));
+  const long = await withEarlierRuns(search, short);
   const earlier = { ...long, lastZxid: asZxid(short.firstZxid - 1) };
-  if (await deletesOnlyEphemerals(source, search, earlier)) return requestOf(short);
-  throw new AmbiguousDeletionError(short, long);
+  if (long !== short && !(await deletesOnlyEphemerals(source, search, earlier)))
+    throw new AmbiguousDeletionError(short, long);
+  const { firstZxid, lastZxid, sessions } = short;
+  return { firstZxid, lastZxid, sessions, path };
+}
+
+/** Extends a reading back to a pause, or to another write of its session anywhere in the tree. */
+async function lastRun(source: Source, search: LogSearch, end: Reading): Promise<Reading> {
+  let run = end;
+  const query = { paths: selectSubtree('/'), throughZxid: end.firstZxid - 1, newestFirst: true };
+  for await (const result of search.find(query)) {
+    const first = { zxid: run.firstZxid, timeMs: run.timeMs };
+    if (isGap(result)) {
+      if (await isStartOfHistory(result, source)) break;
+      if (isPause(first, await search.read(result.beforeZxid))) break;
+      throw new IncompleteSourceError(
+        `The deletion of ${end.path} may have begun before ${formatZxid(result.beforeZxid)}, where ${source.name} starts.`,
+      );
+    }
+    if (isPause(first, result) || creates(result, end.path)) break;
+    if (!isOwn(run, result)) continue;
+    // A tagged change is another one, unless ZooKeeper has taken the lead in the middle of it.
+    if (result.tag !== undefined) break;
+    const longer = extended(run, result);
+    if (longer === run && result.changes.some(isOtherWork)) break;
+    run = longer;
+  }
+  return run;
+}
+
+/** Extends a reading by all deletions of its session since its root was created. */
+async function withEarlierRuns(search: LogSearch, run: Reading): Promise<Reading> {
+  let reading = run;
+  const query = {
+    paths: selectSubtree(run.path),
+    throughZxid: run.firstZxid - 1,
+    newestFirst: true,
+  };
+  for await (const result of search.find(query)) {
+    if (isGap(result) || reading.timeMs - result.timeMs > horizonMs) break;
+    if (creates(result, run.path)) break;
+    if (isOwn(run, result)) reading = extended(reading, result);
+  }
+  return reading;
+}
+
+/** Returns a reading that begins with a transaction; the same one if that deletes nothing there. */
+function extended(reading: Reading, { zxid, timeMs, changes }: Transaction): Reading {
+  const { length } = changes.filter(
+    ({ type, path }) => type === 'delete' && isInSubtree(path, reading.path),
+  );
+  return length === 0
+    ? reading
+    : { ...reading, firstZxid: zxid, timeMs, count: reading.count + length };
+}
+
+function isOwn(reading: Reading, transaction: Transaction): boolean {
+  return isOfChange(reading, transaction) && transaction.type !== OpCode.closeSession;
+}
+
+function creates({ changes }: Transaction, root: string): boolean {
+  return changes.some(({ type, path }) => type === 'create' && path === root);
+}
+
+/** Another thread of the program may take and release locks, or delete a second subtree. */
+function isOtherWork(change: Change): boolean {
+  return change.type === 'create' ? change.kind !== 'ephemeral' : change.type !== 'delete';
 }
 
 /**
@@ -137,14 +172,3 @@ export async function deletesOnlyEphemerals(
 
 /** A session cannot own more: the transaction that ends it has to list them in 1 MB. */
 const ephemeralsMax = 200_000;
-
-function requireQuietStart(source: Source, path: string, first: Stamp, start: Stamp): void {
-  if (isPause(first, start)) return;
-  throw new IncompleteSourceError(
-    `The deletion of ${path} may have begun before ${formatZxid(start.zxid)}, where ${source.name} starts.`,
-  );
-}
-
-function requestOf({ firstZxid, lastZxid, sessions, path }: Reading): UndoRequest {
-  return { firstZxid, lastZxid, sessions, path };
-}
