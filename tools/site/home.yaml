@@ -10,7 +10,7 @@ hero:
     - { text: 中文简介, link: /zh/getting-started, theme: alt }
 features:
   - title: Guides
-    details: Set up, back up, monitor, maintain and recover an ensemble, with all commands. An hour of reading.
+    details: Set up, back up, monitor, maintain and recover an ensemble, with all commands.
     link: /docs/guides/tutorial
   - title: Reference
     details: Commands, keys, messages and limits, the guarantees, the client library and the HTTP API.
