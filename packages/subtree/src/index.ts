@@ -19,13 +19,13 @@ export * from './check/preview.ts';
 export * from './export/export-format.ts';
 export * from './export/export-tree.ts';
 export { type Edit, editsBetween, isSameAcl, isSameData } from './plan/edit.ts';
-export {
-  type EditConflict,
-  type EditPlan,
-  fitEdits,
-  type KeyChange,
-  type PlanNote,
+export type {
+  EditConflict,
+  EditPlan,
+  KeyChange,
+  PlanNote,
 } from './plan/edit-plan.ts';
+export { fitEdits } from './plan/fit-edits.ts';
 export { planCopy, planMove } from './plan/plan-copy.ts';
 export { planDeletion } from './plan/plan-deletion.ts';
 export * from './plan/plan-import.ts';

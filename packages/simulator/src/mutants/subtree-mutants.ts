@@ -41,7 +41,7 @@ export const subtreeMutants: readonly Mutant[] = [
     name: 'undo-overwrites',
     fault: 'an undo or a resume replaces data that has changed since',
     detectedBy: { violation: 'no write of another client is overwritten' },
-    file: 'subtree/plan/edit-plan.ts',
+    file: 'subtree/plan/fit-edits.ts',
     find: "? null : 'has changed since'",
     replace: '? null : null',
   },

@@ -1,5 +1,5 @@
 /** The evidence for a part without an answer that could not write the progress znode. */
-import { parentOf, type Zxid } from '@meerkat/protocol';
+import { PathMap, parentOf, type Zxid } from '@meerkat/protocol';
 import type { Edit } from '../plan/edit.ts';
 import type { LiveZnode, Numbers, ReadableTree } from '../tree/live-tree.ts';
 import { Present } from '../tree/present.ts';
@@ -33,7 +33,7 @@ export function isUnwritten(
   marks: ReadonlyMap<string, Mark>,
   present: ReadonlyMap<string, LiveZnode>,
 ): boolean {
-  const children = new Map<string, { created: number; missing: number }>();
+  const children = new PathMap<{ created: number; missing: number }>();
   for (const edit of edits) {
     const { type, path } = edit;
     const marked = markedPath(edit);

@@ -63,7 +63,7 @@ export class Schedule {
 
   /** Returns one multi if the plan allows that and all fits, and otherwise short ones. */
   #multis(): Part[] {
-    const { edits, partWritesMax, isAtomic, guard } = this.#plan;
+    const { edits, partWritesMax, isAtomic, isDivided, guard } = this.#plan;
     const { chroot, requestBytesMax } = this.#tree;
     const units: SizedPart[] = [];
     for (const edit of edits) if (edit.type !== 'setAcl') units.push(this.#unitOf(edit));
@@ -83,7 +83,7 @@ export class Schedule {
     // A single multi writes the progress znode too, beside a setACL and in a resumed run.
     const isOne = bytes <= (isAtomic ? bytesMax : bytesMax - progressWriteBytes);
     const parts =
-      partWritesMax === undefined && isOne
+      partWritesMax === undefined && !isDivided && isOne
         ? joinParts(units, Infinity, Infinity)
         : joinParts(
             units,
@@ -207,18 +207,19 @@ export class Schedule {
 
   #behindCurtain(multis: readonly Part[]): readonly Part[] {
     const { curtain, present, edits } = this.#plan;
-    if (curtain === null || (!curtain.isClosed && multis.length < 2)) return multis;
-    const { path } = curtain;
+    if (curtain === null) return multis;
+    const { path, isClosed, staysClosed } = curtain;
+    if (!isClosed && multis.length < (staysClosed ? 1 : 2)) return multis;
     if (edits.some((edit) => edit.type === 'delete' && edit.path === path)) return multis;
     const acl = closedAcl(curtain);
-    const closing = present.has(path) && !curtain.isClosed ? [this.#setAcl(path, acl)] : [];
+    const closing = present.has(path) && !isClosed ? [this.#setAcl(path, acl)] : [];
     const closed = multis.map((part) => ({
       ...part,
       writes: part.writes.map((write) =>
         write.op === 'create' && write.path === path ? { ...write, acl } : write,
       ),
     }));
-    return [...closing, ...closed, this.#setAcl(path, curtain.acl)];
+    return [...closing, ...closed, ...(staysClosed ? [] : [this.#setAcl(path, curtain.acl)])];
   }
 
   #setAcl(path: string, acl: readonly Acl[]): Part {

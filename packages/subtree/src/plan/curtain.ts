@@ -6,8 +6,10 @@ export interface Curtain {
   readonly path: string;
   /** The ACL of the root without the curtain. */
   readonly acl: readonly Acl[];
-  /** Whether an interrupted run has left the root unreadable. */
+  /** Whether an earlier plan, or an interrupted run, has left the root unreadable. */
   readonly isClosed: boolean;
+  /** Whether a later plan of the same repair opens it. */
+  readonly staysClosed?: boolean;
 }
 
 /** Returns an ACL without READ. It grants nothing new, and its administrators can replace it. */
