@@ -9,6 +9,7 @@ export * from './change-id.ts';
 export * from './change-tag.ts';
 export * from './child-pages.ts';
 export * from './connect.ts';
+export * from './descriptions.ts';
 export * from './errors.ts';
 export * from './expectations.ts';
 export { FrameDecoder, type FrameReceiver } from './frame-decoder.ts';

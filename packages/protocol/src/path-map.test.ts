@@ -16,8 +16,8 @@ const steps = fc.array(fc.tuple(fc.constantFrom('set', 'set', 'delete'), key, ke
   size: 'medium',
 });
 
-test('a PathMap has the entries and the order of a Map, for keys of any length', () => {
-  void fc.assert(
+test('a PathMap has the entries and the order of a Map, for keys of any length', async () => {
+  await fc.assert(
     fc.property(steps, (all) => {
       const [map, model] = [new PathMap<number>(), new Map<string, number>()];
       for (const [at, [step, changed, other]] of all.entries()) {

@@ -1,4 +1,4 @@
-import { historyIdPath } from '@meerkat/protocol';
+import { historyIdPath, type ReaderZone } from '@meerkat/protocol';
 import { type Acl, openAcl } from '../base/acl.ts';
 import { badArgument, oneOf } from '../base/arguments.ts';
 import { NoNodeError, NoWatcherError } from '../base/errors.ts';
@@ -310,6 +310,16 @@ export class ZooKeeper implements AsyncDisposable {
   /** Returns a znode's ACL and Stat. @throws NoNodeError | NoAuthError */
   getAcl(path: string, options?: ReadOptions): Promise<acls.AclAndStat> {
     return this.#calls.call(acls.getAcl, path, null, options);
+  }
+
+  /** @internal For Meerkat's tools. */
+  getAclAndKind(path: string): Promise<acls.AclAndKind> {
+    return this.#calls.call(acls.getAclAndKind, path, null, undefined);
+  }
+
+  /** @internal For Meerkat's tools. @throws NoNodeError from ZooKeeper */
+  getReaderZones(path: string): Promise<ReaderZone[]> {
+    return this.#calls.call(acls.getReaderZones, path, null, undefined);
   }
 
   /**

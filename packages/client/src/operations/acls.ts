@@ -1,6 +1,16 @@
-import { type Expectation, type JuteReader, OpCode, writeExpectations } from '@meerkat/protocol';
+import {
+  type Expectation,
+  type JuteReader,
+  kindMarker,
+  OpCode,
+  type ReaderZone,
+  readerZonesPrefix,
+  writeExpectations,
+} from '@meerkat/protocol';
 import { type Acl, type AclEntry, validateAcl } from '../base/acl.ts';
+import { toClientPath } from '../base/paths.ts';
 import { readStat, type Stat } from '../base/stat.ts';
+import { decodeStrings } from './children.ts';
 import { encodeAcl } from './create.ts';
 import { encodePath } from './data.ts';
 import type { Operation } from './operation.ts';
@@ -11,6 +21,12 @@ export interface AclAndStat {
   /** For clients without the permission ADMIN, the server masks digests: `user:x`. */
   readonly acl: Acl;
   readonly stat: Stat;
+}
+
+/** What `getAclAndKind` returns. */
+export interface AclAndKind extends AclAndStat {
+  /** The TTL, 0 for none, or `containerTtl`. Undefined if the server does not tell. */
+  readonly ttlMs?: number | undefined;
 }
 
 /** The body of a setACL request. */
@@ -36,6 +52,31 @@ export const getAcl: Operation<null, AclAndStat> = {
     const acl = decodeAcl(reader);
     return { acl, stat: readStat(reader) };
   },
+};
+
+/** See `protocol/descriptions.ts`. */
+export const getAclAndKind: Operation<null, AclAndKind> = {
+  ...getAcl,
+  encode(writer, serverPath) {
+    writer.writeString(serverPath);
+    writer.writeInt(kindMarker);
+  },
+  decode(reader) {
+    const [acl, stat] = [decodeAcl(reader), readStat(reader)];
+    return { acl, stat, ttlMs: reader.remaining > 0 ? reader.readLongAsDouble() : undefined };
+  },
+};
+
+/** See `protocol/descriptions.ts`. */
+export const getReaderZones: Operation<null, ReaderZone[]> = {
+  opcode: OpCode.getACL,
+  action: 'get the readers of',
+  isRead: true,
+  encode: (writer, serverPath) => writer.writeString(readerZonesPrefix + serverPath),
+  decode: (reader, { chroot }) =>
+    Array.from({ length: reader.readVectorCount(8) }, () => {
+      return { path: toClientPath(chroot, reader.readString()), readers: decodeStrings(reader) };
+    }),
 };
 
 export const setAcl: Operation<SetAclBody, Stat> = {

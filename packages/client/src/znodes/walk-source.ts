@@ -2,7 +2,7 @@ import type { Acl } from '../base/acl.ts';
 import { NoAuthError, NoNodeError } from '../base/errors.ts';
 import { walkLimits } from '../base/limits.ts';
 import type { Stat } from '../base/stat.ts';
-import type { AclAndStat } from '../operations/acls.ts';
+import type { AclAndKind } from '../operations/acls.ts';
 import type { ChildCursor, ChildrenPage } from '../operations/children.ts';
 import type { NodeData } from '../operations/data.ts';
 import type { WalkOptions } from '../requests/call-options.ts';
@@ -11,7 +11,7 @@ import { type Unread, type WalkSource, walkTree } from './walk.ts';
 /** The part of a client that a walk needs. */
 export interface WalkAccess {
   exists(path: string): Promise<Stat | null>;
-  getAcl(path: string): Promise<AclAndStat>;
+  getAcl(path: string): Promise<AclAndKind>;
   getData(path: string): Promise<NodeData>;
   getChildrenPage(path: string, after?: ChildCursor | null): Promise<ChildrenPage>;
 }
@@ -24,6 +24,8 @@ export interface ReadZnode {
   readonly data: Uint8Array | null | undefined;
   /** Undefined unless it was asked for. */
   readonly acl: Acl | undefined;
+  /** See `AclAndKind`. */
+  readonly ttlMs?: number | undefined;
 }
 
 /** A znode of `ZooKeeper.walk`. */
@@ -74,7 +76,7 @@ export function clientSource(
       return addData(path, await readHead(path));
     // A copy does not keep the whole buffer of the reply in memory.
     const data = value.data && new Uint8Array(value.data);
-    return { stat, childCount: stat.numChildren, data, acl: head.acl };
+    return { stat, childCount: stat.numChildren, data, acl: head.acl, ttlMs: head.ttlMs };
   };
   return {
     async read(paths) {
@@ -94,8 +96,8 @@ export function asUnread(error: unknown): Unread {
   throw error;
 }
 
-function headOf({ stat, acl }: AclAndStat): ReadZnode {
-  return { stat, childCount: stat.numChildren, data: undefined, acl };
+function headOf({ stat, acl, ttlMs }: AclAndKind): ReadZnode {
+  return { stat, childCount: stat.numChildren, data: undefined, acl, ttlMs };
 }
 
 function headOfStat(stat: Stat | null): ReadZnode | Unread {

@@ -15,7 +15,8 @@ import { Subtrees } from './subtrees.ts';
 
 /** The reserved subtrees of a table of rules. */
 export class Reservations {
-  readonly #paths: readonly string[];
+  /** Their roots. */
+  readonly paths: readonly string[];
   readonly #reserved: Subtrees;
   readonly #rules: ReadonlyMap<string, ConfineRule>;
   readonly #exclusions = new Map<ConfineRule | undefined, Exclusion>();
@@ -24,21 +25,21 @@ export class Reservations {
     const ofUsers = rules.filter(isOfCertificate);
     this.#rules = new Map(ofUsers.map((rule) => [rule.client, rule]));
     // The znodes of a quota repeat the path that it limits.
-    this.#paths = reservedPaths(ofUsers).flatMap((path) => [path, `/zookeeper/quota${path}`]);
-    this.#reserved = new Subtrees(this.#paths);
+    this.paths = reservedPaths(ofUsers).flatMap((path) => [path, `/zookeeper/quota${path}`]);
+    this.#reserved = new Subtrees(this.paths);
   }
 
   /** Whether both reserve the same subtrees. */
   equals(other: Reservations): boolean {
-    return JSON.stringify(this.#paths) === JSON.stringify(other.#paths);
+    return JSON.stringify(this.paths) === JSON.stringify(other.paths);
   }
 
   /** Returns the rule that keeps a client out of them; null if nothing is reserved. */
   exclusionOf(ids: readonly Id[]): PathRule | null {
-    if (this.#paths.length === 0) return null;
+    if (this.paths.length === 0) return null;
     const subject = ids.find(({ scheme }) => scheme === 'x509')?.id;
     const own = subject === undefined ? undefined : this.#rules.get(`x509:${subject}`);
-    const exclusion = this.#exclusions.get(own) ?? new Exclusion(this.#paths, this.#reserved, own);
+    const exclusion = this.#exclusions.get(own) ?? new Exclusion(this.paths, this.#reserved, own);
     this.#exclusions.set(own, exclusion);
     return exclusion;
   }

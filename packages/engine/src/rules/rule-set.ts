@@ -6,6 +6,7 @@ import { ruleLimits } from '../base/limits.ts';
 import type { ClientRules } from './client-rules.ts';
 import { Confinement } from './confinement.ts';
 import { allowsWrite, type PathRule } from './path-rule.ts';
+import { ReaderZones } from './reader-zones.ts';
 import { Reservations } from './reservations.ts';
 import type { ConfineRule, Rule } from './rule-format.ts';
 
@@ -26,6 +27,7 @@ export class RuleSet {
   readonly hidesZnodes: boolean;
   readonly isolation: Isolation;
   readonly reservations: Reservations;
+  readonly readerZones: ReaderZones;
   /** The entries that apply to every client. */
   readonly #common: readonly Entry[];
   readonly #byUser = new Map<string, Entry[]>();
@@ -38,6 +40,7 @@ export class RuleSet {
     this.endMs = Math.min(...current.map(endOf));
     this.isolation = isolation;
     this.reservations = new Reservations(isolation === 'none' ? [] : current);
+    this.readerZones = new ReaderZones(current, this.reservations);
     this.#common = isolation === 'everything' ? [confining({ write: [], read: [] })] : [];
     this.hidesZnodes = this.#common.length > 0 || current.some(({ kind }) => kind !== 'limit');
     for (const rule of current) {

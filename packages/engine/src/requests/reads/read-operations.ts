@@ -1,14 +1,19 @@
 import {
   type Acl,
   accessNoticesPath,
+  checkStringPath,
   childPageMarker,
+  containerTtl,
+  decodeUtf8,
   ErrorCode,
   historyIdPath,
   type JuteReader,
   JuteWriter,
+  kindMarker,
   linearizableSync,
   OpCode,
   Perms,
+  readerZonesPrefix,
   utf8,
   writeAcl,
 } from '@meerkat/protocol';
@@ -21,6 +26,7 @@ import { findZnode, readPath } from '../../transactions/request-path.ts';
 import { type NodeId, noNode } from '../../tree/tree.ts';
 import { writeChildPage } from '../../tree/walks/child-page.ts';
 import { inOrderOfHashes } from '../../tree/znodes/child-order.ts';
+import { NodeKind, ttlMsOf } from '../../tree/znodes/ephemeral-type.ts';
 
 /**
  * A read, with its one-shot watch (`FinalRequestProcessor.java`). Reads the request, writes the
@@ -242,7 +248,10 @@ export function getAllChildrenNumber(
   return ErrorCode.ok;
 }
 
-/** getACL: needs READ or ADMIN. Without ADMIN, digests are masked. */
+/**
+ * getACL: needs READ or ADMIN. Without ADMIN, digests are masked. It also answers the requests of
+ * `protocol/descriptions.ts`.
+ */
 export function getAcl(
   state: ReplicaState,
   connection: ClientConnection,
@@ -250,6 +259,10 @@ export function getAcl(
   reply: JuteWriter,
 ): ErrorCode {
   const path = readPath(reader);
+  if (beginsWith(reader.bytes, path.start, path.end, zonesPrefix)) {
+    const root = decodeUtf8(reader.bytes, path.start + zonesPrefix.length, path.end);
+    return writeReaderZones(state, connection, root, reply);
+  }
   if (connection.rules?.mayRead(reader.bytes, path.start, path.end) === false) {
     return ErrorCode.noAuth;
   }
@@ -267,6 +280,32 @@ export function getAcl(
     for (const entry of acl) writeAcl(reply, maskedEntry(entry));
   }
   state.tree.encoder.writeStat(reply, node);
+  if (reader.remaining >= 4 && reader.readInt() === kindMarker) writeKind(state, node, reply);
+  return ErrorCode.ok;
+}
+
+function writeKind({ tree: { znodes } }: ReplicaState, node: NodeId, reply: JuteWriter): void {
+  const kind = znodes.kind(node);
+  const ttlMs = kind === NodeKind.ttl ? ttlMsOf(znodes.ownerHi(node), znodes.ownerLo(node)) : 0;
+  reply.writeLongFromDouble(kind === NodeKind.container ? containerTtl : ttlMs);
+}
+
+const zonesPrefix = utf8(readerZonesPrefix);
+
+function writeReaderZones(
+  state: ReplicaState,
+  connection: ClientConnection,
+  root: string,
+  reply: JuteWriter,
+): ErrorCode {
+  if (checkStringPath(root) !== 0) return ErrorCode.noNode;
+  const zones = state.rules.inForce.readerZones.within(root, connection.rules);
+  reply.writeInt(zones.length);
+  for (const { path, readers } of zones) {
+    reply.writeString(path);
+    reply.writeInt(readers.length);
+    for (const reader of readers) reply.writeString(reader);
+  }
   return ErrorCode.ok;
 }
 
