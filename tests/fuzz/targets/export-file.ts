@@ -9,7 +9,9 @@ export function exportFile(): Target {
     '{"export":1,"root":"/app"}',
     '{"path":"/","data":"text","acl":[{"scheme":"ip","id":"::1","permissions":"r"}]}',
     '{"path":"/key","data":"AAE=","encoding":"base64"}',
-    '{"end":{}}',
+    '{"path":"/q","counter":7,"kind":"ttl","ttlMs":9,"readers":["unconfined"]}',
+    '{"path":"/q/n0000000006"}',
+    '{"end":{"changed":"/key"}}',
   ];
   return {
     seeds: [Buffer.from(lines.join('\n'))],

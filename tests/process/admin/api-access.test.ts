@@ -180,9 +180,9 @@ describe('the rights of visitors', () => {
     await zk.create('/mixed/secret', 'hidden', { acl: aclFor(bob) });
     assert.equal((await api.as(bob).get<ZnodeAcl>('/znodes/mixed?acl')).acl[0]?.id, 'bob:x');
     assert.deepEqual((await api.get<ChildrenPage>('/znodes/mixed?children&stat')).stats, [null]);
-    const masked = (await api.send('GET', '/export?path=/mixed')).text;
+    const masked = (await api.send('GET', '/export?path=/mixed&skipUnreadable')).text;
     assert.match(masked, /"bob:x".*\n.*"znodes":1,.*"unreadable":1/);
-    const report = await accepted<ImportReport>(api.as(bob).import('path=/copy', masked));
+    const report = await accepted<ImportReport>(api.as(bob).import('path=/copy', masked), 409);
     assert.deepEqual([report.applied, report.entries[0]?.reason], [false, 'maskedAcl']);
     const whole = (await api.as(bob).send('GET', '/export?path=/mixed')).text;
     await accepted(api.as(bob).import('path=/copy', whole));

@@ -52,6 +52,7 @@ test('no answer of the admin server has a name below a private znode', async (t)
     '/changes',
     `/changes/${change?.zxid}/${change?.index}`,
     '/export?path=/',
+    '/export?path=/&skipUnreadable',
   ];
   const commands = ['dump', 'watches', 'watches_by_path'].map((name) => `/commands/${name}`);
   for (const path of [...commands, ...routes.map((route) => `/api/v1${route}`)]) {

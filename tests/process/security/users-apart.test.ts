@@ -90,6 +90,28 @@ test('the quota of a confined subtree shows no name to another user', async () =
   await assertShutOut(reports, '/zookeeper/quota/billing');
 });
 
+test('no copy, move or import shows a value of a confined user to another user', async () => {
+  const shell = (line: string) =>
+    runMeerkat(['shell', '--folder', 'cluster', ...line.split(' ')], { cwd });
+  await shell('export /billing billing.jsonl');
+  const lines = [
+    'cp -r /billing /saved',
+    'cp -r /apps /saved',
+    'import /saved billing.jsonl',
+    'mv /billing/key /apps/shop/taken',
+  ];
+  for (const line of lines)
+    assert.match((await shell(line)).stderr, /Nothing was .*\n.* could be read by/, line);
+  assert.deepEqual(
+    [await admin.exists('/saved'), await admin.exists('/apps/shop/taken')],
+    [null, null],
+  );
+  await billing.create('/billing/own', 'secret', { acl: creatorAllAcl });
+  for (const line of ['cp /billing/key /billing/copy', 'cp /billing/own /own-copy'])
+    assert.match((await shell(line)).stderr, /Copied 1 znode/);
+  for (const path of ['/billing/own', '/billing/copy', '/own-copy']) await admin.delete(path);
+});
+
 test('only its user or a superuser deletes a private znode, whatever the ACL of its parent', async () => {
   await orders.create('/open');
   await orders.create('/taken');

@@ -1,6 +1,7 @@
 import { formatZxid, isInSubtree, OpCode } from '@meerkat/protocol';
 import { isProgressPath } from '@meerkat/subtree';
 import { demand } from '@meerkat/world';
+import { joinHalves } from './halves.ts';
 import type { Attempt, Job, Run } from './job.ts';
 import { isWider, withCommonReaders, withRead } from './readers.ts';
 import type { Revision, Timeline, ZnodeState } from './timeline.ts';
@@ -19,6 +20,7 @@ export class AttemptTruth {
   readonly own: readonly Revision[];
   /** Its first trial. The plan was made before, so it knows of no later change. */
   readonly plannedZxid: number;
+  readonly #unfinished: readonly Revision[];
   readonly #runs: ReadonlyMap<string | null, Run>;
 
   constructor(attempt: Attempt, timeline: Timeline) {
@@ -26,11 +28,15 @@ export class AttemptTruth {
     this.job = attempt.job;
     this.timeline = timeline;
     this.#runs = new Map(attempt.runs.map((run) => [run.session, run]));
-    this.own = timeline.paths
+    const own = timeline.paths
       .filter((path) => !isProgressPath(path))
       .flatMap((path) => timeline.revisions(path, attempt.startZxid))
       .filter((revision) => this.isOwn(revision))
       .sort((a, b) => a.zxid - b.zxid);
+    const { joined, unfinished } = joinHalves(own, (path) =>
+      [this.good(path), timeline.at(path, attempt.startZxid)].map((state) => state?.data),
+    );
+    [this.own, this.#unfinished] = [joined, unfinished];
     const trial = timeline.transactions.find((each) => {
       return this.isOwn(each) && each.type !== OpCode.createSession;
     });
@@ -40,6 +46,11 @@ export class AttemptTruth {
   /** Whether one of its runs has sent a transaction. */
   isOwn({ session }: { readonly session: string }): boolean {
     return this.#runs.has(session);
+  }
+
+  /** Whether a subtree has a znode whose huge value an interruption has kept from following. */
+  isAboveUnfinished(root: string): boolean {
+    return this.#unfinished.some(({ path }) => isInSubtree(path, root));
   }
 
   /** Whether a change is part of its roll-back. */

@@ -1,7 +1,6 @@
 import { isInSubtree, parentOf } from '@meerkat/protocol';
 import { type AttemptTruth, type Field, fields, lasting } from './attempt-truth.ts';
 import type { Run } from './job.ts';
-import { refusesHugeValue } from './random-writes.ts';
 import { isWider, withRead } from './readers.ts';
 import type { ZnodeState } from './timeline.ts';
 
@@ -37,8 +36,7 @@ function checkRefusal(truth: AttemptTruth, error: string): void {
     const isEphemeral = timeline.at(path, job.badZxid)?.kind === 'ephemeral';
     return isEphemeral || wouldExpose(truth, path) || truth.others(path, job.badZxid).length > 0;
   });
-  const isTooLarge = refusesHugeValue(error, job.maxBuffer, (path) => truth.good(path)?.data);
-  truth.demand(hasCause || isTooLarge, 'a command refuses only for a cause', job.path);
+  truth.demand(hasCause, 'a command refuses only for a cause', job.path);
   for (const [, path = ''] of error.matchAll(/^(\S+) has a wider ACL/gm)) {
     const isExposing = wouldExpose(truth, path) || truth.others(path, job.badZxid).length > 0;
     truth.demand(isExposing, 'a command refuses only for a cause', path);
@@ -59,7 +57,11 @@ function checkSkipped(truth: AttemptTruth, { skipped, endZxid }: Result): void {
     return isNear && truth.others(path, startZxid, endZxid).length > 0;
   });
   for (const path of skipped)
-    truth.demand(isDisturbed, 'only other clients make a command skip a znode', path);
+    truth.demand(
+      isDisturbed || truth.isAboveUnfinished(path),
+      'only other clients make a command skip a znode',
+      path,
+    );
 }
 
 function checkRestored(truth: AttemptTruth, { skipped, endZxid }: Result): void {

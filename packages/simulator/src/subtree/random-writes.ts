@@ -91,16 +91,5 @@ const modes = [
   'ephemeral',
 ] as const;
 
-/** A value that leaves little room in a request of 1,024 bytes: too little for some edits. */
-const hugeValueBytes = 850;
-
-/** Whether an error rightly refuses a znode whose value leaves too little room in a request. */
-export function refusesHugeValue(
-  error: string,
-  maxBuffer: number,
-  dataOf: (path: string) => string | undefined,
-): boolean {
-  return [...error.matchAll(/^(\S+) needs a request of (\d+) bytes/gm)].some(
-    ([, path = '', bytes]) => Number(bytes) > maxBuffer && dataOf(path)?.length === hugeValueBytes,
-  );
-}
+/** A value that leaves little room in a request of 1,024 bytes: too little for some multis. */
+export const hugeValueBytes = 850;

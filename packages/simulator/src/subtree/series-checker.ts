@@ -1,8 +1,8 @@
 import { formatZxid, isInSubtree, joinPaths, parentOf } from '@meerkat/protocol';
 import { demand, textOf } from '@meerkat/world';
 import { lasting } from './attempt-truth.ts';
+import { joinHalves } from './halves.ts';
 import type { SeriesJob, SeriesRun } from './job.ts';
-import { refusesHugeValue } from './random-writes.ts';
 import { isExposed, isWider } from './readers.ts';
 import { aclText, type Revision, type Timeline, type ZnodeState } from './timeline.ts';
 
@@ -23,7 +23,6 @@ export class SeriesChecker {
     this.#job = run.job;
     this.#timeline = timeline;
     const later = timeline.paths.flatMap((path) => timeline.revisions(path, run.startZxid));
-    this.#own = later.filter(({ session }) => session === run.session);
     this.#others = later.filter(({ session, zxid }) => {
       return session !== run.session && zxid <= (run.end?.zxid ?? Infinity);
     });
@@ -33,6 +32,12 @@ export class SeriesChecker {
         { data: textOf(data), acl: aclText(acl) },
       ]),
     );
+    const wanted = (path: string) =>
+      run.job.command === 'import'
+        ? [this.#imported.get(path)?.data]
+        : timeline.states(this.#sourceOf(path), run.startZxid, Infinity).map((each) => each?.data);
+    const own = later.filter(({ session }) => session === run.session);
+    this.#own = joinHalves(own, wanted).joined;
   }
 
   /** @throws Violation */
@@ -166,8 +171,6 @@ export class SeriesChecker {
       });
     }
     if (at(root) === null || (target !== root && at(target) !== null)) return true;
-    const copied = (path: string) => at(this.#sourceOf(path))?.data;
-    if (command === 'copy') return refusesHugeValue(this.#run.error ?? '', maxBuffer, copied);
     if (command !== 'move') return false;
     const paths = this.#timeline.paths.filter((path) => isInSubtree(path, root));
     return maxBuffer === 1024 || paths.some((path) => at(path)?.kind === 'ephemeral');

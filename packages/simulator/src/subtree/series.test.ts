@@ -1,18 +1,20 @@
 import assert from 'node:assert/strict';
 import test from 'node:test';
-import type { ZooKeeper } from '@meerkat/client/browser';
-import { openAclUnsafe, utf8 } from '@meerkat/protocol';
+import { readAcl, type ZooKeeper } from '@meerkat/client/browser';
+import { ErrorCode, openAclUnsafe, utf8 } from '@meerkat/protocol';
 import {
   ChangedSeriesError,
   checkSeries,
   clientLiveTree,
   type LiveTree,
+  persistent,
   planCopy,
   planDeletion,
   planImport,
   planMove,
   previewSeries,
   type Series,
+  type Write,
   Written,
 } from '@meerkat/subtree';
 import { plainDigests as digests } from './plain-digests.ts';
@@ -40,7 +42,13 @@ async function write(tree: LiveTree, series: Series, afterCheck?: () => Promise<
 
 const copy: Series = { plan: (tree) => planCopy(tree, '/app', '/copy') };
 const sequential = { mode: 'persistentSequential' } as const;
-const exported = ['/', '/a'].map((path) => ({ path, data: utf8('new'), acl: openAclUnsafe }));
+const exported = ['/', '/a'].map((path) => ({
+  path,
+  data: utf8('new'),
+  acl: openAclUnsafe,
+  ...persistent,
+  createCounter: 0,
+}));
 const confirmedImport: Series = {
   plan: (tree) => planImport(tree, '/app', exported, { overwrite: true }),
   digests,
@@ -72,7 +80,7 @@ scripted('a copy leaves out an item that is newer than its counter', async (zk, 
     }
     return tree.children(path, after);
   };
-  await write({ ...clientLiveTree(zk, 1_048_575), children }, copy);
+  await write({ ...clientLiveTree(zk, 1_048_575), children }, { ...copy, acceptsChanges: true });
   assert.deepEqual(await zk.getChildren('/copy'), ['n0000000000']);
   assert.equal(await zk.create('/copy/n', null, sequential), '/copy/n0000000001');
 });
@@ -132,3 +140,87 @@ for (const [name, plan] of Object.entries(plans)) {
     assert.notEqual(after[0], before[0]);
   });
 }
+
+const sourceChanges: Record<string, (zk: ZooKeeper) => Promise<unknown>> = {
+  '/app/a': (zk) => zk.setData('/app/a', 'newer'),
+  '/app/a/new': (zk) => zk.create('/app/a/new'),
+  '/app/b': (zk) => zk.delete('/app/b/gone'),
+  '/app/b/gone': (zk) => zk.setAcl('/app/b/gone', readAcl),
+};
+
+/** Copies a small tree. `change` comes after all its reads, before its last write. */
+async function copyBeside(zk: ZooKeeper, tree: LiveTree, series: Series, change: () => unknown) {
+  for (const name of ['a', 'b', 'b/gone', 'c']) await zk.create(`/app/${name}`);
+  const late: LiveTree['write'] = async (writes) => {
+    if (writes.at(-1)?.path === '/copy/c') await change();
+    return tree.write(writes);
+  };
+  return (await checkSeries({ ...tree, write: late }, series, false)).apply(new Written('copy'));
+}
+
+for (const [path, change] of Object.entries(sourceChanges)) {
+  scripted(`a copy fails, and names ${path} after its change`, async (zk, tree) => {
+    const copying = copyBeside(zk, tree, copy, () => change(zk));
+    await assert.rejects(copying, { name: 'ChangedSeriesError', path, isComplete: true });
+  });
+  scripted(`a copy that accepts changes succeeds, and names ${path}`, async (zk, tree) => {
+    const series = { ...copy, acceptsChanges: true };
+    assert.equal(await copyBeside(zk, tree, series, () => change(zk)), path);
+  });
+}
+
+scripted('ephemerals and writes beside its source do not fail a copy', async (zk, tree) => {
+  const change = async () => {
+    await zk.create('/app/a/lock', null, { mode: 'ephemeralSequential' });
+    await zk.create('/elsewhere');
+  };
+  assert.equal(await copyBeside(zk, tree, copy, change), null);
+});
+
+scripted('a copy reads its source once if nobody else has written', async (zk, tree) => {
+  for (const name of ['a', 'b']) await zk.create(`/app/${name}`);
+  const paths: string[] = [];
+  const read: LiveTree['read'] = (some, withData) => {
+    paths.push(...some);
+    return tree.read(some, withData);
+  };
+  const limits = { planZnodesMax: 1, keptSeriesBytesMax: Infinity };
+  await write({ ...tree, read, limits }, copy);
+  assert.equal(paths.filter((path) => path === '/app/a').length, 1);
+});
+
+/** The tree of a leader that can raise no number, as ZooKeeper. */
+function withoutRaise(tree: LiveTree): LiveTree {
+  const refusal = { code: ErrorCode.marshallingError, index: null };
+  const isUnknown = (each: Write) => 'raiseTo' in each || each.expect?.czxid === -2;
+  return {
+    ...tree,
+    write: async (writes) => (writes.some(isUnknown) ? refusal : tree.write(writes)),
+  };
+}
+
+scripted('without raise, a long copy adds just the missing numbers', async (zk, tree) => {
+  const items = [];
+  for (let count = 0; count < 7; count++) items.push(await zk.create('/app/n', null, sequential));
+  for (const item of items.slice(0, 4)) await zk.delete(item);
+  await write(withoutRaise(tree), copy);
+  assert.equal(await zk.create('/copy/n', null, sequential), '/copy/n0000000007');
+});
+
+scripted('without raise, a plan names a counter that is out of reach', async (_, tree) => {
+  const znodes = exported.map((znode) => ({ ...znode, createCounter: 5_000_000 }));
+  const plan: Series['plan'] = (each) => planImport(each, '/new', znodes);
+  const { preview } = await checkSeries(withoutRaise(tree), { plan }, true);
+  assert.deepEqual(preview.conflicts, []);
+  assert.match(preview.noteTexts.join(), /^The sequence counter of \/new and 1 more stays too low/);
+});
+
+scripted('a plan says so if the server does not show kinds', async (_, tree) => {
+  const read: LiveTree['read'] = async (paths, withData) =>
+    (await tree.read(paths, withData)).map((znode) =>
+      typeof znode === 'string' ? znode : { ...znode, lifetime: undefined },
+    );
+  const notesOf = async (each: LiveTree) => (await previewSeries(each, copy)).preview.noteTexts;
+  assert.match((await notesOf({ ...tree, read })).join(), /those in \/copy become persistent/);
+  assert.deepEqual(await notesOf(tree), []);
+});

@@ -7,11 +7,14 @@ import { subtreeLimits } from '../base/limits.ts';
 import { observePhase } from '../base/phases.ts';
 import { PlanError } from '../base/plan-error.ts';
 import { PlanChecker, type ScheduledPlan, schedulePlan } from '../check/check-plan.ts';
+import { NewestZnodes } from '../check/newest-znodes.ts';
 import { factsOf, unorderedFactsOf } from '../check/plan-report.ts';
 import { Preview } from '../check/preview.ts';
 import type { EditPlan } from '../plan/edit-plan.ts';
 import type { LiveTree, ReadableTree } from '../tree/live-tree.ts';
+import { withOwnTransactions } from '../tree/own-transactions.ts';
 import { memoryOf } from '../tree/present.ts';
+import type { SourceWalk } from '../tree/source-walk.ts';
 import { writeParts } from './write-parts.ts';
 import type { Written } from './written.ts';
 
@@ -24,6 +27,8 @@ export interface Series<Tree extends ReadableTree = LiveTree> {
    * preview, and writes the plans that it makes last.
    */
   readonly digests?: Digests;
+  /** Whether a copy may succeed although its source changes meanwhile. */
+  readonly acceptsChanges?: boolean;
   /** Number of its znodes, if that is known. */
   readonly total?: number | undefined;
 }
@@ -44,18 +49,31 @@ export interface CheckedSeries {
    * which follow the limits of a member. Empty without `digests`.
    */
   readonly digest: string;
+  /** Empty without `digests`. */
+  readonly newest: NewestZnodes;
   /**
    * Writes the series. Its preview must have no conflicts.
    *
    * @param written is brought up to date, also if this fails
+   * @returns with `acceptsChanges`, a znode that has changed in the source of a copy; else null
    * @throws ChangedSeriesError; the errors of `writeParts`
    */
-  readonly apply: (written: Written) => Promise<void>;
+  readonly apply: (written: Written) => Promise<string | null>;
 }
 
-/** A plan of a series is no longer the one that was checked. */
+/** A plan is no longer the one that was checked, or the source of a copy has changed. */
 export class ChangedSeriesError extends PlanError {
   override readonly name: string = 'ChangedSeriesError';
+  /** The znode that has changed, if it is known. */
+  readonly path: string | null;
+  /** Whether the whole series is written all the same. */
+  readonly isComplete: boolean;
+
+  constructor(message: string, path: string | null, isComplete = false) {
+    super(message);
+    this.path = path;
+    this.isComplete = isComplete;
+  }
 }
 
 /** Plans a series without a session, so its preview lacks the obstacles to its writes. */
@@ -63,7 +81,7 @@ export async function previewSeries<Tree extends ReadableTree>(
   tree: Tree,
   series: Series<Tree>,
   onPlan: (plan: EditPlan, preview: Preview) => Promise<void> = async () => {},
-): Promise<Pick<CheckedSeries, 'preview' | 'digest'>> {
+): Promise<Pick<CheckedSeries, 'preview' | 'digest' | 'newest'>> {
   const advance = observePhase(tree.observer, {
     name: 'Checking',
     unit: 'znode',
@@ -71,13 +89,17 @@ export async function previewSeries<Tree extends ReadableTree>(
   });
   const preview = new Preview();
   const sum = series.digests?.newSum();
+  const newest = new NewestZnodes();
   for await (const plan of series.plan({ ...tree, observer: () => advance(0) })) {
     preview.add(plan);
-    if (sum !== undefined) for (const fact of unorderedFactsOf(plan)) sum.add(fact);
+    if (sum !== undefined) {
+      for (const fact of unorderedFactsOf(plan)) sum.add(fact);
+      newest.add(plan);
+    }
     await onPlan(plan, preview);
     advance(plan.edits.length + plan.conflicts.length);
   }
-  return { preview, digest: sum?.digest() ?? '' };
+  return { preview, digest: sum?.digest() ?? '', newest };
 }
 
 /**
@@ -86,15 +108,18 @@ export async function previewSeries<Tree extends ReadableTree>(
  * @param isDryRun false saves the trials of a single transaction, which is its own trial
  */
 export async function checkSeries(
-  tree: LiveTree,
+  session: LiveTree,
   series: Series,
   isDryRun: boolean,
 ): Promise<CheckedSeries> {
+  const { tree, countAfter } = withOwnTransactions(session);
+  let checkedSource: SourceWalk | undefined;
   const checker = new PlanChecker({ ...tree, observer: undefined });
   const digests: string[] = [];
   const kept: ScheduledPlan[] = [];
   let [bytes, parts] = [0, 0];
-  const { preview, digest } = await previewSeries(tree, series, async (unchecked, sum) => {
+  const checked = await previewSeries(tree, series, async (unchecked, sum) => {
+    checkedSource = unchecked.source;
     digests.push(digestOf(series, unchecked));
     const plan = await checker.add(unchecked);
     sum.refuse(plan.schedule.obstacles);
@@ -104,17 +129,32 @@ export async function checkSeries(
     if (bytes <= (tree.limits ?? subtreeLimits).keptSeriesBytesMax) kept.push(plan);
     else kept.length = 0;
   });
+  const { preview, newest } = checked;
   preview.refuse(await checker.finish(isDryRun || parts > 1));
-  const apply = (written: Written): Promise<void> => {
+  const apply = async (written: Written): Promise<string | null> => {
+    const { acceptsChanges } = series;
+    if (!acceptsChanges && checkedSource?.changedPath)
+      throw changedSource(checkedSource.changedPath, false);
     const phase = { name: 'Writing', unit: 'znode', total: written.editCount + preview.editCount };
     const observed = { ...tree, observer: () => tree.observer?.(phase, written.editCount) };
-    return writeAll(
-      observed,
-      kept.length > 0 ? kept : plannedAgain(observed, series, digests),
-      written,
-    );
+    const plans = kept.length > 0 ? kept : plannedAgain(observed, series, digests, newest.zxid);
+    let source: SourceWalk | undefined;
+    for await (const plan of plans) {
+      await writeParts(observed, plan, written);
+      source = plan.source;
+    }
+    const changedPath = (await source?.findChange(tree, countAfter(source.startZxid))) ?? null;
+    if (changedPath !== null && !acceptsChanges) throw changedSource(changedPath, true);
+    return changedPath;
   };
-  return { preview, digest, apply };
+  return { ...checked, apply };
+}
+
+function changedSource(path: string, isComplete: boolean): ChangedSeriesError {
+  const outcome = isComplete
+    ? 'The copy is written, but differs from its source'
+    : 'Cannot copy a subtree in use';
+  return new ChangedSeriesError(`${outcome}: ${path} has changed meanwhile.`, path, isComplete);
 }
 
 function memoryOfPlan({ edits, present, notes }: EditPlan): number {
@@ -127,33 +167,31 @@ function memoryOfPlan({ edits, present, notes }: EditPlan): number {
   return bytes;
 }
 
-async function writeAll(
-  tree: LiveTree,
-  plans: Iterable<ScheduledPlan> | AsyncIterable<ScheduledPlan>,
-  written: Written,
-): Promise<void> {
-  for await (const plan of plans) await writeParts(tree, plan, written);
-}
-
 async function* plannedAgain(
   tree: LiveTree,
   series: Series,
   digests: readonly string[],
+  checkedZxid: number,
 ): AsyncGenerator<ScheduledPlan> {
   let at = 0;
   for await (const unchecked of series.plan(tree)) {
     const plan = await schedulePlan(tree, unchecked);
     const [conflict] = [...plan.conflicts, ...plan.schedule.obstacles];
     if (conflict !== undefined)
-      throw new ChangedSeriesError(`Cannot go on: ${conflict.path} ${conflict.reason}.`);
+      throw new ChangedSeriesError(`Cannot go on: ${conflict.path} ${conflict.reason}.`, null);
     if (series.digests !== undefined && digestOf(series, plan) !== digests[at++]) {
+      const path = new NewestZnodes().add(plan).changedAfter(checkedZxid);
       const near = plan.edits[0] === undefined ? '' : ` near ${plan.edits[0].path}`;
-      throw new ChangedSeriesError(`Cannot go on: a znode${near} has changed since the plan.`);
+      const subject = path ?? `a znode${near}`;
+      throw new ChangedSeriesError(`Cannot go on: ${subject} has changed since the plan.`, path);
     }
     yield plan;
   }
   if (series.digests !== undefined && at < digests.length)
-    throw new ChangedSeriesError('Cannot go on: the last znodes were deleted since the plan.');
+    throw new ChangedSeriesError(
+      'Cannot go on: the last znodes were deleted since the plan.',
+      null,
+    );
 }
 
 function digestOf({ digests }: Pick<Series, 'digests'>, plan: EditPlan): string {

@@ -30,7 +30,8 @@ export async function writeParts(
   for (const part of plan.schedule.parts) {
     advance(unreported);
     let writes = plan.isUnconditional ? part.writes : expectations.addTo(part);
-    const index = plan.isExact ? -1 : await findUnexpected(tree, writes);
+    const isExact = plan.isExact && !writes[0]?.isPlain;
+    const index = isExact ? -1 : await findUnexpected(tree, writes);
     if (index !== -1) throw new RefusedPartError({ code: ErrorCode.badVersion, index }, writes);
     let goneCount = 0;
     while (writes.length > 0) {

@@ -35,8 +35,10 @@ export class Counters {
     }
     for (const [path, { createCounter: minimum }] of plan.minimums) {
       const [znode, content] = [plan.present.get(path), created.get(path)];
-      const counter = znode?.createCounter ?? 0;
-      if (minimum <= counter || (znode === undefined ? !content : znode.isEphemeral)) continue;
+      const planned = plan.plannedCounters?.get(path);
+      const counter = planned ?? znode?.createCounter ?? 0;
+      const exists = znode === undefined ? content !== undefined : !znode.isEphemeral;
+      if (minimum <= counter || (!exists && planned === undefined)) continue;
       const count = childCounts.get(path) ?? 0;
       const missing = minimum - counter - count;
       if (missing > 0) this.parents.push(path);
@@ -53,6 +55,14 @@ export class Counters {
   /** Returns the writes that `raise` may add to the transaction that creates a znode. */
   mayAdd(path: string): readonly Write[] {
     return this.#raised.has(path) ? temporaryChild(path) : [];
+  }
+
+  /** Returns the writes that must precede a create which has no room for its parent's raise. */
+  raiseBefore(path: string): readonly Write[] {
+    const parent = parentOf(path);
+    const [minimum] = this.#raised.get(parent) ?? [];
+    this.#raised.delete(parent);
+    return minimum === undefined ? [] : temporaryChild(parent, minimum);
   }
 
   /** Returns the writes of the next transaction with their raises. */

@@ -52,6 +52,12 @@ export function writesBytes(writes: readonly Write[], chroot = ''): number {
   return bytes;
 }
 
+/** Returns the size of a request that has this write alone. */
+export function plainBytes(write: Write, chroot: string): number {
+  const multiOnly = operationBytes - plainOperationBytes + ('data' in write ? raiseBytes : 0);
+  return requestHeaderBytes + writesBytes([write], chroot) - multiOnly;
+}
+
 /** The header of a request, the end of its list, and the marker of its expectations. */
 export const multiBytes: number = 17 + expectationSizes.markerBytes;
 
@@ -61,4 +67,6 @@ function aclBytes(acl: readonly Acl[]): number {
 
 /** The MultiHeader, the length of the path, the version or flags, and the expectation. */
 const operationBytes = 17 + expectationSizes.entryBytes;
+const plainOperationBytes = 8;
+const requestHeaderBytes = 8;
 const raiseBytes = 8;

@@ -1,4 +1,6 @@
-import { apiLimits } from '@meerkat/api/transfer';
+import type { ValueStart } from '@meerkat/api';
+import { apiLimits, encodeData } from '@meerkat/api/transfer';
+import { PathMap } from '@meerkat/protocol';
 import type { Edit } from '../plan/edit.ts';
 import type { EditConflict, EditPlan, PlanNote } from '../plan/edit-plan.ts';
 
@@ -14,27 +16,44 @@ export class Preview {
   deletedBytes = 0;
   /** See `ScheduledPlan`. */
   isExact = true;
-  readonly #noteCounts = new Map<PlanNote['type'], number>();
+  /** The values of the changes among `paths.set`, cut to what a preview shows. */
+  readonly changes: PathMap<readonly [from: ValueStart, to: ValueStart]> = new PathMap();
+  readonly #notes = new Map<PlanNote['type'], { count: number; readonly firstPath: string }>();
 
   get editCount(): number {
     return Object.values(this.counts).reduce((sum, count) => sum + count);
   }
 
   noteCount(type: PlanNote['type']): number {
-    return this.#noteCounts.get(type) ?? 0;
+    return this.#notes.get(type)?.count ?? 0;
+  }
+
+  /** Sentences about what the series does not keep as it is. */
+  get noteTexts(): string[] {
+    return [...this.#notes].flatMap(([type, { count, firstPath }]) => {
+      const subject = count === 1 ? firstPath : `${firstPath} and ${count - 1} more`;
+      return noteTexts[type]?.(subject) ?? [];
+    });
   }
 
   add({ edits, conflicts, notes, present }: EditPlan): void {
-    for (const { type, path } of edits) {
+    for (const edit of edits) {
+      const { type, path } = edit;
       this.counts[type]++;
       if (type === 'delete') this.deletedBytes += present.get(path)?.dataBytes ?? 0;
       const paths = this.paths[type];
       const isFull = paths.length === apiLimits.listedPathsMax;
       if (isFull && path > (paths.at(-1) as string)) continue;
       paths.splice(paths.findLastIndex((other) => other < path) + 1, 0, path);
-      if (isFull) paths.pop();
+      if (edit.type === 'set') this.changes.set(path, [startOf(edit.from), startOf(edit.to)]);
+      const unlisted = isFull ? paths.pop() : undefined;
+      if (type === 'set' && unlisted !== undefined) this.changes.delete(unlisted);
     }
-    for (const { type } of notes) this.#noteCounts.set(type, this.noteCount(type) + 1);
+    for (const { type, path } of notes) {
+      const sum = this.#notes.get(type) ?? { count: 0, firstPath: path };
+      this.#notes.set(type, sum);
+      sum.count++;
+    }
     this.refuse(conflicts);
   }
 
@@ -42,4 +61,21 @@ export class Preview {
     this.conflictCount += conflicts.length;
     this.conflicts.push(...conflicts.slice(0, apiLimits.listedPathsMax - this.conflicts.length));
   }
+}
+
+const noteTexts: Partial<Record<PlanNote['type'], (subject: string) => string>> = {
+  lowCounter: (subject) =>
+    `The sequence counter of ${subject} stays too low, so new sequential znodes there can get used numbers. Raising it takes Meerkat as leader, and a new path or a superuser.`,
+  unknownKind: (subject) =>
+    `ZooKeeper does not show containers and TTL znodes, so those in ${subject} become persistent.`,
+  otherKind: (subject) => `The kind of ${subject} differs from that in the export, and stays.`,
+  partialExport: (subject) =>
+    `The export lacks the subtrees that its author could not read, and so does ${subject}.`,
+};
+
+function startOf(value: Uint8Array | null): ValueStart {
+  let end = apiLimits.shownValueBytesMax;
+  // Half a character would turn a text into base64.
+  for (let left = 3; left > 0 && (value?.[end] ?? 0) >> 6 === 0b10; left--) end--;
+  return { ...encodeData(value?.subarray(0, end) ?? null), bytes: value?.length ?? 0 };
 }

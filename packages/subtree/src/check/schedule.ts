@@ -15,6 +15,7 @@ import { tooLargeReason } from '../plan/plan-copy.ts';
 import type { Abilities } from '../tree/abilities.ts';
 import type { LiveTree, Write } from '../tree/live-tree.ts';
 import { Counters } from './counters.ts';
+import { divideUnit } from './large-values.ts';
 import { joinParts, multiBytes, type Part, type SizedPart, writesBytes } from './parts.ts';
 
 /** The transactions of a plan. Each write expects the version that the plan has read. */
@@ -66,7 +67,7 @@ export class Schedule {
     const { edits, partWritesMax, isAtomic, isDivided, guard } = this.#plan;
     const { chroot, requestBytesMax } = this.#tree;
     const units: SizedPart[] = [];
-    for (const edit of edits) if (edit.type !== 'setAcl') units.push(this.#unitOf(edit));
+    for (const edit of edits) if (edit.type !== 'setAcl') units.push(...this.#unitsOf(edit));
     for (const { path, pair, count } of this.#counters.low) {
       const unit = { writes: pair, editCount: 0, bytes: writesBytes(pair, chroot) };
       if (count > 1 && !this.#takeSteps(path, 'sequence counter', count)) continue;
@@ -92,10 +93,14 @@ export class Schedule {
               : Math.min(bytesMax, subtreeLimits.partBytesMax),
             partWritesMax ?? subtreeLimits.partWritesMax,
           );
-    return parts.map((part) => ({
-      ...part,
-      writes: [...guards, ...this.#counters.raise(part.writes)],
-    }));
+    return parts.flatMap((part) => {
+      const [first] = part.writes;
+      if (!first?.isPlain)
+        return { ...part, writes: [...guards, ...this.#counters.raise(part.writes)] };
+      const raises = first.op === 'create' ? this.#counters.raiseBefore(first.path) : [];
+      const before = [...guards, ...raises];
+      return before.length === 0 ? part : [{ writes: before, editCount: 0 }, part];
+    });
   }
 
   /** The size of the temporary children that a single transaction needs for its raises. */
@@ -108,30 +113,29 @@ export class Schedule {
     return writesBytes(writes, this.#tree.chroot);
   }
 
-  #unitOf(edit: Exclude<Edit, { type: 'setAcl' }>): SizedPart {
+  #unitsOf(edit: Exclude<Edit, { type: 'setAcl' }>): SizedPart[] {
     const { path } = edit;
-    const { chroot, requestBytesMax } = this.#tree;
-    const writes = this.#writesOf(edit);
-    const added = edit.type === 'create' ? this.#counters.mayAdd(path) : [];
-    const bytes = writesBytes(writes, chroot) + writesBytes(added, chroot);
-    if (bytes + multiBytes > requestBytesMax) {
-      const reason =
-        writes.length > 2
-          ? cannotKeep('version')
-          : `needs a request of ${bytes + multiBytes} bytes, and the limit is ${requestBytesMax}: see jute.maxbuffer`;
-      this.#refuse(path, reason, ErrorCode.marshallingError);
-    }
-    if (
-      edit.type === 'create' &&
-      path.length > pathDepthMax &&
-      depthOf(chroot + path) > pathDepthMax
-    )
+    const { chroot } = this.#tree;
+    const isDeep = path.length > pathDepthMax && depthOf(chroot + path) > pathDepthMax;
+    if (edit.type === 'create' && isDeep)
       this.#refuse(
         path,
         `has over ${pathDepthMax} levels, which is the limit`,
         ErrorCode.badArguments,
       );
-    return { writes, editCount: 1, lastEdit: edit, bytes };
+    const writes = this.#writesOf(edit);
+    const added = edit.type === 'create' ? this.#counters.mayAdd(path) : [];
+    const bytes = writesBytes(writes, chroot) + writesBytes(added, chroot);
+    const unit = { writes, editCount: 1, lastEdit: edit, bytes };
+    if (bytes + multiBytes <= this.#tree.requestBytesMax) return [unit];
+    const units = this.#plan.isAtomic ? null : divideUnit(unit, edit, added, this.#tree);
+    if (units !== null) return units;
+    const reason =
+      writes.length > 2
+        ? cannotKeep('version')
+        : `needs a request of ${bytes + multiBytes} bytes, and the limit is ${this.#tree.requestBytesMax}: see jute.maxbuffer`;
+    this.#refuse(path, reason, ErrorCode.marshallingError);
+    return [unit];
   }
 
   #writesOf(edit: Exclude<Edit, { type: 'setAcl' }>): Write[] {

@@ -1,5 +1,6 @@
 import type { Acl, ErrorCode } from '@meerkat/protocol';
 import type { LiveZnode, Numbers, Write } from '../tree/live-tree.ts';
+import type { SourceWalk } from '../tree/source-walk.ts';
 import type { Curtain } from './curtain.ts';
 import { type Edit, isSameData } from './edit.ts';
 import { isWider } from './readers.ts';
@@ -20,6 +21,10 @@ export interface EditPlan {
   readonly notes: readonly PlanNote[];
   /** The ACLs of the parents that the earlier plans of a series create. */
   readonly plannedAcls?: ReadonlyMap<string, readonly Acl[]>;
+  /** The counters among `minimums` as the earlier plans of a series leave them. */
+  readonly plannedCounters?: ReadonlyMap<string, number>;
+  /** The walk that has read the source of a copy. */
+  readonly source?: SourceWalk;
   /** Number of writes in a part. Without it, the plan is one transaction if it fits into one. */
   readonly partWritesMax?: number;
   /** Whether it is one of several plans of a repair, and so gains nothing from one long multi. */
@@ -48,7 +53,15 @@ export interface EditConflict {
   /** The error with which a server would refuse the edit, if it would. */
   readonly code?: ErrorCode;
   /** The name of the reason in the report of an import. */
-  readonly name?: 'differs' | 'ephemeral' | 'unreadable' | 'noParent' | 'maskedAcl' | 'reserved';
+  readonly name?:
+    | 'differs'
+    | 'ephemeral'
+    | 'unreadable'
+    | 'noParent'
+    | 'maskedAcl'
+    | 'reserved'
+    | 'readers'
+    | 'sourceChanged';
 }
 
 /** A key of a JSON value that changes. Null stands for a missing key. */
@@ -67,7 +80,10 @@ export type PlanNote = { readonly path: string } & (
         | 'otherAcl'
         | 'unseenDeletion'
         | 'unchanged'
-        | 'lowCounter';
+        | 'lowCounter'
+        | 'unknownKind'
+        | 'otherKind'
+        | 'partialExport';
     }
   | { readonly type: 'merged'; readonly keys: readonly KeyChange[] }
 );

@@ -96,7 +96,10 @@ function stateConflict(edit: Edit, znode: LiveZnode | undefined): string | null 
   if (edit.type === 'setAcl') return isSameAcl(znode.acl, edit.from) ? null : 'has another ACL now';
   if (znode.data === undefined) return 'needs the permission READ';
   const expected = edit.type === 'set' ? edit.from : edit.content.data;
-  return isSameData(edit.path, znode.data, expected) ? null : 'has changed since';
+  if (!isSameData(edit.path, znode.data, expected)) return 'has changed since';
+  return edit.type === 'set' || isSameAcl(znode.acl, edit.content.acl)
+    ? null
+    : 'has another ACL now';
 }
 
 /**

@@ -7,18 +7,24 @@ import {
   PathSet,
   parentOf,
   type ReadonlyPathSet,
+  unconfinedReaders,
 } from '@meerkat/protocol';
 import { subtreeLimits } from '../base/limits.ts';
-import type { Content, LiveZnode, Numbers, ReadableTree } from '../tree/live-tree.ts';
+import { type Abilities, abilitiesOf } from '../tree/abilities.ts';
+import { type Description, type RuleReaders, readRuleReaders } from '../tree/description.ts';
+import type { Lifetime, LiveTree, LiveZnode, Numbers } from '../tree/live-tree.ts';
 import { memoryOf, Present } from '../tree/present.ts';
 import { type Edit, editsBetween } from './edit.ts';
 import { type EditConflict, type EditPlan, exposure, type PlanNote } from './edit-plan.ts';
-import { isMasked } from './readers.ts';
+import { OwedCounters } from './owed-counters.ts';
+import { gainedReader, isMasked } from './readers.ts';
 
 /** A znode that a copy or an import puts at a path. */
-export interface PlacedZnode extends Content {
+export interface PlacedZnode {
   readonly path: string;
-  readonly minimum?: Numbers | undefined;
+  readonly description: Description;
+  /** The version that a moved znode continues. Its counter is then kept at any cost. */
+  readonly version?: number | undefined;
   /** Whether it is known to have no children. */
   readonly isLeaf?: boolean;
 }
@@ -27,27 +33,43 @@ export interface PlacedZnode extends Content {
 export interface PlacementOptions {
   /** Replaces other data of existing znodes, which is a conflict otherwise. */
   readonly overwrite?: boolean;
-  /** Treats all znodes as open. Otherwise an ACL with masked hashes is a conflict. */
+  /** Treats all znodes as open to all. Otherwise an ACL with masked hashes is a conflict. */
   readonly ignoreAcls?: boolean;
   /** Makes every existing znode a conflict. */
   readonly mustBeNew?: boolean;
 }
 
 /**
- * Turns znodes, parents first, into a series of plans that write them. It never deletes a znode or
- * changes the ACL of an existing one.
+ * Turns znodes, parents first, into a series of plans that write them as they are described. It
+ * never deletes a znode, or changes the ACL or the kind of an existing one.
  */
 export class Placement {
-  readonly #tree: ReadableTree;
+  readonly #tree: LiveTree;
+  readonly #root: string;
   readonly #options: PlacementOptions;
+  readonly #readersAt: (path: string) => RuleReaders;
   /** The ACLs of the created znodes that may have children, including those in conflict. */
   readonly #planned = new PathMap<readonly Acl[]>();
+  readonly #owed = new OwedCounters();
   #znodes: PlacedZnode[] = [];
   #bytes = 0;
+  #lacksKinds = false;
 
-  constructor(tree: ReadableTree, options: PlacementOptions) {
+  private constructor(
+    tree: LiveTree,
+    root: string,
+    options: PlacementOptions,
+    readersAt: (path: string) => RuleReaders,
+  ) {
     this.#tree = tree;
+    this.#root = root;
     this.#options = options;
+    this.#readersAt = readersAt;
+  }
+
+  /** @param root the subtree of all its znodes */
+  static async begin(tree: LiveTree, root: string, options: PlacementOptions): Promise<Placement> {
+    return new Placement(tree, root, options, await readRuleReaders(tree, root));
   }
 
   /** Whether the added znodes fill a plan. */
@@ -57,40 +79,77 @@ export class Placement {
   }
 
   add(znode: PlacedZnode): void {
-    this.#znodes.push(this.#options.ignoreAcls ? { ...znode, acl: openAclUnsafe } : znode);
-    this.#bytes += memoryOf(znode.path, znode.data);
+    const { path, description } = znode;
+    const opened = () => ({ ...description, acl: openAclUnsafe, readers: undefined });
+    this.#znodes.push(this.#options.ignoreAcls ? { ...znode, description: opened() } : znode);
+    this.#bytes += memoryOf(path, description.data);
   }
 
   /** Compares the added znodes with the tree, and returns their plan. */
-  async take(): Promise<EditPlan> {
+  async take(isLast: boolean): Promise<EditPlan> {
     const znodes = this.#znodes;
     [this.#znodes, this.#bytes] = [[], 0];
     const present = new Present(this.#tree);
     const unreadable = await this.#read(present, znodes);
-    const edits: Edit[] = [];
-    const conflicts: EditConflict[] = [];
-    const notes: PlanNote[] = [];
-    const minimums = new PathMap<Numbers>();
+    const hasCounters = znodes.some(({ description }) => description.createCounter > 0);
+    const raises = hasCounters ? await this.#raises() : 'none';
+    const draft: Draft = { edits: [], conflicts: [], notes: [], minimums: new PathMap() };
+    this.#owed.beginPlan();
     for (const znode of znodes) {
       const { path } = znode;
+      const existing = present.znodes.get(path);
       const step = this.#stepFor(znode, present.znodes, unreadable);
-      if (step === null) notes.push({ type: 'unchanged', path });
-      else if ('reason' in step) conflicts.push(step);
-      else edits.push(step);
-      if (present.znodes.has(path) || unreadable.has(path)) continue;
-      if (!znode.isLeaf) this.#planned.set(path, znode.acl);
-      if (znode.minimum !== undefined) minimums.set(path, znode.minimum);
+      if (step === null) draft.notes.push({ type: 'unchanged', path });
+      else if ('reason' in step) draft.conflicts.push(step);
+      else draft.edits.push(step);
+      if (existing !== undefined) this.#keepExisting(znode, existing, draft);
+      else if (!unreadable.has(path)) this.#keepNew(znode, raises, draft);
     }
     return {
-      edits,
-      conflicts,
-      notes,
-      minimums,
+      ...draft,
+      ...(isLast && (await this.#finish(draft))),
       present: present.znodes,
       curtain: null,
       plannedAcls: this.#planned,
       partWritesMax: subtreeLimits.partWritesMax,
     };
+  }
+
+  /** Plans the numbers of a znode that is created. */
+  #keepNew(znode: PlacedZnode, raises: Abilities['raises'], { minimums }: Draft): void {
+    const { path, description, version, isLeaf } = znode;
+    const { acl, kind, createCounter, unknown } = description;
+    if (!isLeaf || createCounter > 0) this.#planned.set(path, acl);
+    this.#owed.onCreate(path);
+    this.#lacksKinds ||= unknown === 'kind';
+    // Servers delete a used container without children, and its counter with it.
+    const isOneStep = raises !== 'none' || (kind === 'container' && isLeaf);
+    if (version !== undefined || (createCounter > 0 && isOneStep))
+      minimums.set(path, { version: version ?? 0, aversion: 0, createCounter });
+    else this.#owed.add(path, 0, createCounter, unknown === 'kindAndCounter');
+  }
+
+  #keepExisting({ path, description }: PlacedZnode, existing: LiveZnode, { notes }: Draft): void {
+    const isInferred = description.unknown === 'kindAndCounter';
+    if (!existing.isEphemeral)
+      this.#owed.add(path, existing.createCounter, description.createCounter, isInferred);
+    if (hasOtherKind(existing, description)) notes.push({ type: 'otherKind', path });
+  }
+
+  /** Adds to the last plan what only the whole series shows. */
+  async #finish(draft: Draft): Promise<Pick<EditPlan, 'plannedCounters'>> {
+    if (this.#lacksKinds) draft.notes.push({ type: 'unknownKind', path: this.#root });
+    if (this.#owed.isEmpty) return {};
+    const { advanced, notes, conflicts } = this.#owed.settle(await this.#raises());
+    for (const note of notes) draft.notes.push(note);
+    for (const conflict of conflicts) draft.conflicts.push(conflict);
+    for (const [path, createCounter] of advanced)
+      draft.minimums.set(path, { version: 0, aversion: 0, createCounter });
+    return { plannedCounters: new PathMap(advanced.map(([path, , counter]) => [path, counter])) };
+  }
+
+  async #raises(): Promise<Abilities['raises']> {
+    return (await abilitiesOf(this.#tree, this.#root)).raises;
   }
 
   /** Reads the znodes and their parents, except for those below a znode that is to be created. */
@@ -112,11 +171,11 @@ export class Placement {
 
   /** Returns the edit for a znode, its conflict, or null if it is there already. */
   #stepFor(
-    znode: PlacedZnode,
+    { path, description }: PlacedZnode,
     present: ReadonlyMap<string, LiveZnode>,
     unreadable: ReadonlyPathSet,
   ): Edit | EditConflict | null {
-    const { path, data, acl, kind, ttlMs } = znode;
+    const { data, acl, kind, ttlMs } = description;
     if (this.#tree.chroot === '' && isInSubtree(path, '/zookeeper'))
       return conflictOf(path, 'reserved');
     const existing = present.get(path);
@@ -128,20 +187,55 @@ export class Placement {
         present.get(parent)?.isEphemeral === false;
       if (!hasParent) return conflictOf(path, 'noParent');
       if (acl.some(isMasked)) return conflictOf(path, 'maskedAcl');
-      return { type: 'create', path, content: { data, acl, kind, ttlMs } };
+      const content = { data, acl, kind, ttlMs };
+      return this.#newReader(path, description, acl) ?? { type: 'create', path, content };
     }
     if (this.#options.mustBeNew) return existsConflict(path);
     if (existing?.data === undefined) return conflictOf(path, 'unreadable');
     if (existing.isEphemeral) return conflictOf(path, 'ephemeral');
+    if (!this.#options.overwrite && hasOtherKind(existing, description)) {
+      const reason = `is ${kindText(existing.lifetime ?? description)}, but ${kindText(description)} in the export: delete it first, or overwrite its value only`;
+      return { path, reason };
+    }
     // Empty data and none count as equal.
     if (!existing.data?.length && !data?.length) return null;
     const from = { ...existing, data: existing.data, kind, ttlMs };
-    const edit = editsBetween(path, from, znode).find(({ type }) => type === 'set');
+    const edit = editsBetween(path, from, description).find(({ type }) => type === 'set');
     if (edit === undefined) return null;
     if (!this.#options.overwrite) return conflictOf(path, 'differs');
     const reason = exposure(edit, existing);
-    return reason === null ? edit : { path, reason };
+    if (reason !== null) return { path, reason };
+    return this.#newReader(path, description, existing.acl) ?? edit;
   }
+
+  /** Returns a conflict if the rules would show a value to a client that they kept from it. */
+  #newReader(path: string, { readers }: Description, acl: readonly Acl[]): EditConflict | null {
+    const client = gainedReader(acl, readers, this.#readersAt(path));
+    if (client === null) return null;
+    const reason =
+      client === unconfinedReaders
+        ? 'could be read by other users, but its source is reserved: choose a path that is reserved for the same users, or give the source a private ACL'
+        : `could be read by ${client}, whom a rule keeps from its source: choose another path, or share the source first with meerkat rules confine`;
+    return { path, reason, name: 'readers' };
+  }
+}
+
+/** The parts of a plan that its znodes add to. */
+interface Draft {
+  readonly edits: Edit[];
+  readonly conflicts: EditConflict[];
+  readonly notes: PlanNote[];
+  readonly minimums: PathMap<Numbers>;
+}
+
+function hasOtherKind({ lifetime }: LiveZnode, { kind, ttlMs, unknown }: Description): boolean {
+  if (lifetime === undefined || unknown !== undefined) return false;
+  return lifetime.kind !== kind || lifetime.ttlMs !== ttlMs;
+}
+
+function kindText({ kind, ttlMs }: Lifetime): string {
+  if (kind === 'ttl') return `a znode with a TTL of ${ttlMs} ms`;
+  return kind === 'container' ? 'a container' : kind;
 }
 
 function conflictOf(path: string, name: keyof typeof reasons): EditConflict {

@@ -1,4 +1,4 @@
-import { ErrorCode, isInSubtree, PathMap, parentOf } from '@meerkat/protocol';
+import { ErrorCode, type Expectation, isInSubtree, PathMap, parentOf } from '@meerkat/protocol';
 import { subtreeLimits } from '../base/limits.ts';
 import { type LiveZnode, persistent, type ReadableTree, walkLiveTree } from '../tree/live-tree.ts';
 import { memoryOf, Present } from '../tree/present.ts';
@@ -9,6 +9,8 @@ import { type EditConflict, type EditPlan, type PlanNote, plainPlan } from './ed
 export interface DeletionOptions extends Pick<EditPlan, 'isUnconditional' | 'partWritesMax'> {
   /** The version that the root must have during the whole deletion. Default -1: any. */
   readonly rootVersion?: number;
+  /** What else the root must have during the whole deletion. */
+  readonly rootExpectation?: Expectation | undefined;
 }
 
 /**
@@ -18,11 +20,12 @@ export interface DeletionOptions extends Pick<EditPlan, 'isUnconditional' | 'par
 export async function* planDeletion(
   tree: ReadableTree,
   root: string,
-  { rootVersion: version = -1, ...options }: DeletionOptions = {},
+  { rootVersion: version = -1, rootExpectation: expect, ...options }: DeletionOptions = {},
 ): AsyncGenerator<EditPlan, void, undefined> {
   const above = await Present.synced(tree);
   await above.tryToRead([parentOf(root)], false);
-  const guard = version === -1 ? undefined : ({ op: 'check', path: root, version } as const);
+  const guard =
+    version === -1 && !expect ? undefined : ({ op: 'check', path: root, version, expect } as const);
   const deletion = new Deletion(above.znodes, { ...options, guard });
   if (isNeededByServers(tree, root)) {
     const reason = 'belongs to the server: delete the znodes of applications one by one';
@@ -60,8 +63,9 @@ export function unreadableConflict(path: string): EditConflict {
 }
 
 /** Returns the edit that deletes a znode. */
-export function deleteEdit(path: string, { data = null, acl }: LiveZnode): Edit {
-  return { type: 'delete', path, content: { data, acl, kind: persistent.kind, ttlMs: null } };
+export function deleteEdit(path: string, { data = null, acl, lifetime }: LiveZnode): Edit {
+  const { kind, ttlMs } = lifetime ?? persistent;
+  return { type: 'delete', path, content: { data, acl, kind, ttlMs } };
 }
 
 /** Collects the next plan from a walk. A znode is deleted when the walk leaves it. */

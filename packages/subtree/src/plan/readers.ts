@@ -1,4 +1,5 @@
-import { type Acl, Perms } from '@meerkat/protocol';
+import { type Acl, Perms, unconfinedReaders } from '@meerkat/protocol';
+import type { RuleReaders } from '../tree/description.ts';
 
 /**
  * Whether an ACL may show a value to a client from which another ACL hides it. Ids are compared as
@@ -12,6 +13,30 @@ export function isWider(acl: readonly Acl[], other: readonly Acl[]): boolean {
       (reader) => !known.has(reader) && !known.has(reader.replace(/^(digest:.*:).*/s, '$1x')),
     )
   );
+}
+
+/**
+ * Returns a client that may read a value with this ACL where the rules admit `to`, and could not
+ * read it where they admit `from`; else null.
+ */
+export function gainedReader(
+  acl: readonly Acl[],
+  from: RuleReaders,
+  to: RuleReaders,
+): string | null {
+  if (from === undefined) return null;
+  const gained = (to ?? [unconfinedReaders]).filter((client) => !from.includes(client));
+  if (gained.length === 0) return null;
+  // A client has one certificate, so no other rule is that of its owner.
+  const entries = readersOf(acl).filter((id) => !(id.startsWith('x509:') && from.includes(id)));
+  return gained.find((client) => entries.some((id) => !isOtherUser(id, client))) ?? null;
+}
+
+/** Whether an id of an ACL and the client of a rule are two users of one scheme. */
+function isOtherUser(id: string, client: string): boolean {
+  const [scheme] = id.split(':', 1);
+  if (scheme === 'ip' || !client.startsWith(`${scheme}:`)) return false;
+  return id !== client && !id.startsWith(`${client}:`);
 }
 
 /** Returns an ACL without the readers that another one lacks. Their other permissions stay. */

@@ -4,14 +4,21 @@ import {
   type ZooKeeper,
   ZooKeeperError,
 } from '@meerkat/client/browser';
-import { clientSource, type ReadZnode, type WalkAccess } from '@meerkat/client/walk';
-import { type Acl, asZxid, ErrorCode } from '@meerkat/protocol';
+import { asUnread, clientSource, type ReadZnode, type WalkAccess } from '@meerkat/client/walk';
+import { type Acl, asZxid, containerTtl, ErrorCode } from '@meerkat/protocol';
 import type { PhaseObserver } from '../base/phases.ts';
-import type { LiveTree, LiveZnode, Write } from './live-tree.ts';
+import {
+  type Lifetime,
+  type LiveTree,
+  type LiveZnode,
+  persistent,
+  type Write,
+} from './live-tree.ts';
 
 /** The part of a client that plans use. */
 export type TreeClient = WalkAccess &
-  Pick<ZooKeeper, 'chroot' | 'lastZxid' | 'multi' | 'setAcl' | 'state' | 'sync'>;
+  Pick<ZooKeeper, 'chroot' | 'getAclAndKind' | 'getReaderZones' | 'lastZxid' | 'state' | 'sync'> &
+  Pick<ZooKeeper, 'create' | 'delete' | 'multi' | 'setAcl' | 'setData'>;
 
 /** Returns the tree behind a client. */
 export function clientLiveTree(
@@ -19,8 +26,14 @@ export function clientLiveTree(
   requestBytesMax: number,
   observer?: PhaseObserver,
 ): LiveTree {
-  const heads = clientSource(client, { withAcl: true });
-  const values = clientSource(client, { withAcl: true, withData: true });
+  const access: WalkAccess = {
+    exists: (path) => client.exists(path),
+    getAcl: (path) => client.getAclAndKind(path),
+    getData: (path) => client.getData(path),
+    getChildrenPage: (path, after) => client.getChildrenPage(path, after),
+  };
+  const heads = clientSource(access, { withAcl: true });
+  const values = clientSource(access, { withAcl: true, withData: true });
   const aclOf = aclConverter();
   return {
     chroot: client.chroot === '/' ? '' : client.chroot,
@@ -28,6 +41,11 @@ export function clientLiveTree(
     observer,
     async sync() {
       if (client.state.status !== 'connectedReadOnly') await client.sync();
+      return asZxid(Number(client.lastZxid));
+    },
+    async readerZones(root) {
+      const zones = await client.getReaderZones(root).catch(asUnread);
+      return typeof zones === 'string' ? [] : zones;
     },
     async read(paths, withData) {
       const znodes = await (withData ? values : heads).read(paths);
@@ -45,17 +63,14 @@ export function clientLiveTree(
         if (!(error instanceof ZooKeeperError)) throw error;
         // All other errors are failures of the session, not the leader's answer.
         if (error.multi === null && !refusalCodes.has(error.code)) throw error;
-        const index = error.multi?.index ?? (writes[0]?.op === 'setAcl' ? 0 : null);
+        const index = error.multi?.index ?? (isSentAlone(writes) ? 0 : null);
         return { code: error.code as ErrorCode, index };
       }
     },
   };
 }
 
-function liveZnodeOf(
-  { stat, data }: Pick<ReadZnode, 'stat' | 'data'>,
-  acl: readonly Acl[],
-): LiveZnode {
+function liveZnodeOf({ stat, data, ttlMs }: ReadZnode, acl: readonly Acl[]): LiveZnode {
   return {
     data,
     dataBytes: stat.dataLength,
@@ -65,10 +80,16 @@ function liveZnodeOf(
     createCounter: (stat.cversion + stat.numChildren) >>> 1,
     childCount: stat.numChildren,
     isEphemeral: stat.ephemeralOwner !== 0n,
+    lifetime: ttlMs === undefined ? undefined : lifetimeOf(ttlMs),
     czxid: asZxid(Number(stat.czxid)),
     mzxid: asZxid(Number(stat.mzxid)),
     pzxid: asZxid(Number(stat.pzxid)),
   };
+}
+
+function lifetimeOf(ttlMs: number): Lifetime {
+  if (ttlMs === 0) return persistent;
+  return ttlMs === containerTtl ? { kind: 'container', ttlMs: null } : { kind: 'ttl', ttlMs };
 }
 
 /** Returns a conversion that gives equal ACLs in a row one object. */
@@ -93,9 +114,25 @@ function send(client: TreeClient, writes: readonly Write[]): Promise<unknown> {
       const { path, acl, version, expect } = write;
       return client.setAcl(path, clientAcl(acl), { version, expect });
     }
+    if (write.isPlain) return sendPlain(client, write);
     operations.push(write.op === 'create' ? createOf(write) : write);
   }
   return client.multi(operations);
+}
+
+function sendPlain(client: TreeClient, write: Exclude<Write, { op: 'setAcl' }>): Promise<unknown> {
+  const { path } = write;
+  if (write.op === 'setData') return client.setData(path, write.data, { version: write.version });
+  if (write.op !== 'create') return client.delete(path, { version: write.version });
+  const { data, kind, ttlMs } = write;
+  const acl = clientAcl(write.acl);
+  return kind === 'ttl'
+    ? client.create(path, data, { acl, mode: 'persistentWithTtl', ttlMs: ttlMs as number })
+    : client.create(path, data, { acl, mode: kind });
+}
+
+function isSentAlone([write]: readonly Write[]): boolean {
+  return write?.op === 'setAcl' || write?.isPlain === true;
 }
 
 function createOf(write: Extract<Write, { op: 'create' }>): MultiOperation {
@@ -118,9 +155,14 @@ function clientAcl(acl: readonly Acl[]): ClientAcl {
   return acl.map(({ perms, id }) => ({ perms, scheme: id.scheme, id: id.id }));
 }
 
-/** The errors of a setACL, and those of a multi that is too long, or that a leader cannot read. */
+/** The errors of a write that is sent alone, and those of a multi that a leader cannot take. */
 const refusalCodes: ReadonlySet<number> = new Set([
   ErrorCode.noNode,
+  ErrorCode.nodeExists,
+  ErrorCode.notEmpty,
+  ErrorCode.noChildrenForEphemerals,
+  ErrorCode.quotaExceeded,
+  ErrorCode.unimplemented,
   ErrorCode.noAuth,
   ErrorCode.badVersion,
   ErrorCode.invalidAcl,

@@ -6,7 +6,7 @@ import {
   type WalkBounds,
   walkTree,
 } from '@meerkat/client/walk';
-import type { Acl, ChangeTag, ErrorCode, Expectation, Zxid } from '@meerkat/protocol';
+import type { Acl, ChangeTag, ErrorCode, Expectation, ReaderZone, Zxid } from '@meerkat/protocol';
 import type { PhaseObserver } from '../base/phases.ts';
 
 /** The tree of a running ensemble, with the rights of one user. */
@@ -19,8 +19,10 @@ export interface ReadableTree {
   readonly namesBytesMax?: number | undefined;
   /** Default: `subtreeLimits`. With lower ones, a small tree takes a long series. */
   readonly limits?: Readonly<Record<'planZnodesMax' | 'keptSeriesBytesMax', number>>;
-  /** Waits until reads show all writes that were committed before. */
-  sync(): Promise<void>;
+  /** Waits until reads show all writes that were committed before. Returns the last zxid. */
+  sync(): Promise<Zxid>;
+  /** Returns whom the rules let read a subtree. Absent if the tree is never copied. */
+  readonly readerZones?: (root: string) => Promise<readonly ReaderZone[]>;
   /** Returns a result for the first paths: for at least one, and for fewer if they are large. */
   read(paths: readonly string[], withData: boolean): Promise<readonly (LiveZnode | Unread)[]>;
   children(path: string, after: ChildCursor | null): Promise<NamePage | Unread>;
@@ -66,8 +68,8 @@ export interface LiveZnode extends Numbers {
   /** Without ADMIN, digest ids end with `:x`. */
   readonly acl: readonly Acl[];
   readonly isEphemeral: boolean;
-  /** Only a server knows containers and TTL znodes. */
-  readonly lifetime?: Lifetime;
+  /** Undefined from ZooKeeper, which shows containers and TTL znodes as persistent ones. */
+  readonly lifetime?: Lifetime | undefined;
   readonly childCount: number;
   readonly czxid: Zxid;
   readonly mzxid: Zxid;
@@ -80,6 +82,8 @@ export type Write = {
   readonly expect?: Expectation | undefined;
   /** Only in the first write of a transaction; see `Written.send`. */
   readonly tag?: ChangeTag | undefined;
+  /** Whether it has no room in a multi. It is sent alone, and without its expectation. */
+  readonly isPlain?: boolean;
 } & (
   | ({ readonly op: 'create'; readonly raiseTo?: number } & Content)
   | {

@@ -60,6 +60,7 @@ const statusByCode: Readonly<Record<string, number>> = {
   NOTEMPTY: 409,
   NOHANDOVER: 409,
   CANNOTUNDO: 409,
+  CONFLICT: 409,
   CANCELLED: 409,
   TOOOLD: 410,
   BADVERSION: 412,

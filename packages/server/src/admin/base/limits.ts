@@ -123,6 +123,8 @@ export const adminLimits = {
   importBytesMax: apiLimits.importBytesMax,
   /** Number of znodes in an import. */
   importZnodesMax: apiLimits.importZnodesMax,
+  /** The start of an export that waits for failures: all of it for a subtree of configuration. */
+  heldExportBytesMax: 1_048_576,
   /** Number of event streams. More are answered with 429. */
   streamsMax: 64,
   /** The same for one address. */

@@ -1,5 +1,10 @@
 import { isUtf8 } from 'node:buffer';
-import { type ExportedZnode, ExportFormatError, parseExport } from '@meerkat/subtree';
+import {
+  type ExportedZnode,
+  ExportFormatError,
+  type ExportGaps,
+  parseExport,
+} from '@meerkat/subtree';
 import { ApiError } from '../base/api-error.ts';
 import { adminLimits } from '../base/limits.ts';
 import { linesType } from '../znodes/routes.ts';
@@ -11,7 +16,7 @@ import { linesType } from '../znodes/routes.ts';
  */
 export function importedZnodes(body: unknown): {
   text: string;
-  znodes: () => Generator<ExportedZnode>;
+  znodes: () => Generator<ExportedZnode, ExportGaps>;
 } {
   if (!Buffer.isBuffer(body) || !isUtf8(body)) {
     const message = 'The body is not JSON lines in UTF-8.';
@@ -25,9 +30,9 @@ export function importedZnodes(body: unknown): {
   return { text, znodes: () => znodesOf(text) };
 }
 
-function* znodesOf(text: string): Generator<ExportedZnode> {
+function* znodesOf(text: string): Generator<ExportedZnode, ExportGaps> {
   try {
-    yield* parseExport(text, adminLimits.importZnodesMax);
+    return yield* parseExport(text, adminLimits.importZnodesMax);
   } catch (error) {
     if (!(error instanceof ExportFormatError)) throw error;
     const hint = 'Send a complete export. For a very large one, use import in meerkat shell.';

@@ -22,14 +22,16 @@ export function conflictError({ path, reason, code }: EditConflict): ApiError {
  * Returns the error of a plan that has stopped. It says what is written, and how to take that back.
  *
  * @param details further fields of the answer
+ * @param subject that of a series
  */
 export async function stoppedError(
   error: unknown,
   written: Written,
   zk: ZooKeeper,
   details: Record<string, number> = {},
+  subject?: Subject,
 ): Promise<unknown> {
-  const cause = apiErrorOf(error);
+  const cause = apiErrorOf(error, subject);
   if (!(cause instanceof ApiError)) return cause;
   const { zxids, editCount, isUnanswered } = written;
   const id = await written.changeId(zk);
@@ -55,18 +57,41 @@ export async function changeField(written: Written, zk: ZooKeeper): Promise<{ ch
   return id === null ? {} : { change: formatChangeId(id) };
 }
 
-function apiErrorOf(error: unknown): unknown {
+function apiErrorOf(error: unknown, subject?: Subject): unknown {
   if (error instanceof PlanTooLargeError)
     return new ApiError('TOOLARGE', error.message, 'Use meerkat shell.');
-  if (error instanceof ChangedSeriesError) return changedError(error.message);
+  if (error instanceof ChangedSeriesError) {
+    const { message, path, isComplete } = error;
+    return changedError(message, path ?? subject?.path, subject?.canAccept, isComplete);
+  }
   if (!(error instanceof RefusedPartError)) return writeError(error, {});
-  const hint = error.isChanged ? previewHint : undefined;
-  return codedError(errorName(error.code), error.message, { path: error.path }, hint);
+  const { code, message, path, isChanged } = error;
+  if (!isChanged) return codedError(errorName(code), message, { path });
+  const { details, hint } = changedError(message, path, subject?.canAccept);
+  return codedError(errorName(code), message, { path, ...details }, hint);
 }
 
 /** Returns the error for a plan that is no longer the one of its preview. */
-export function changedError(message: string): ApiError {
-  return new ApiError('BADVERSION', message, previewHint);
+export function changedError(
+  message: string,
+  changedPath: string | undefined,
+  canAccept = false,
+  isComplete = false,
+): ApiError {
+  const hint = canAccept
+    ? 'Stop its writers and look at a new preview, or add acceptChanges.'
+    : 'Look at a new preview.';
+  const details = {
+    changedPath,
+    ...(canAccept && { canAccept }),
+    ...(isComplete && { isComplete }),
+  };
+  return new ApiError('BADVERSION', message, hint, { details });
 }
 
-const previewHint = 'Look at a new preview.';
+/** The subtree that a request reads or changes. */
+export interface Subject {
+  readonly path: string;
+  /** Whether the request could go on with `acceptChanges`. */
+  readonly canAccept: boolean;
+}

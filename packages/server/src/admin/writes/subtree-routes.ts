@@ -5,11 +5,11 @@ import {
   Deleted,
   DeletePreview,
   DeleteQuery,
-  type ImportEntry,
   ImportQuery,
   ImportReport,
   isSet,
   JobHeaders,
+  MoveQuery,
   ZnodeParams,
 } from '@meerkat/api';
 import type { ZooKeeper } from '@meerkat/client';
@@ -18,7 +18,6 @@ import {
   checkSeries,
   clientLiveTree,
   type LiveTree,
-  type Preview,
   planCopy,
   planDeletion,
   planImport,
@@ -43,8 +42,9 @@ import { linesType } from '../znodes/routes.ts';
 import type { TreeReader } from '../znodes/tree-reader.ts';
 import { found, validPath } from '../znodes/znode-errors.ts';
 import { importedZnodes } from './imported-znodes.ts';
-import { digests, hash, requireDigest } from './plan-digest.ts';
-import { changeField, conflictError, stoppedError } from './stopped-error.ts';
+import { digests, hash, readRoot, ShownDigest } from './plan-digest.ts';
+import { changeField, conflictError, type Subject, stoppedError } from './stopped-error.ts';
+import { refusedReport, reportOf } from './transfer-report.ts';
 import { expectedVersion } from './write-arguments.ts';
 import type { WriteSessions } from './write-sessions.ts';
 
@@ -70,11 +70,14 @@ export class SubtreeRoutes {
     api.delete('/znodes/*', { schema: schemas.delete }, async (request, reply) => {
       const { query, headers } = request;
       const path = validPath(`/${request.params['*']}`);
-      if (isSet(query.dryRun)) return this.#previewDeletion({ request, reply }, path, query);
+      const canAccept =
+        isSet(query.recursive) && query.digest !== undefined && !isSet(query.acceptChanges);
+      const call = { request, reply, subject: { path, canAccept } };
+      if (isSet(query.dryRun)) return this.#previewDeletion(call, path, query);
       await onRequest(request);
       const version = expectedVersion(headers['if-match']);
       if (isSet(query.recursive) || query.digest !== undefined)
-        return this.#delete({ request, reply }, path, query, version);
+        return this.#delete(call, path, query, version);
       await this.#parts.sessions.run(request, (zk) => zk.delete(path, { version }));
       return { deleted: 1 };
     });
@@ -88,9 +91,11 @@ export class SubtreeRoutes {
           from,
           await this.#admin.main.ask('subtreeSize', request.visitor, from),
         ).znodes;
-        const series = { plan: (tree: LiveTree) => plan(tree, from, to), digests, total };
+        const acceptsChanges = isSet((request.query as CopyQuery).acceptChanges);
+        const series = { plan: (tree: LiveTree) => plan(tree, from, to), acceptsChanges, total };
+        const subject = { path: from, canAccept: name === 'copy' && !acceptsChanges };
         return this.#transfer(
-          { request, reply },
+          { request, reply, subject },
           new Written(name, request.query.message),
           series,
           request.query,
@@ -105,15 +110,15 @@ export class SubtreeRoutes {
         const { query } = request;
         const path = validPath(query.path);
         const { znodes, text } = importedZnodes(request.body);
-        const flags = { overwrite: isSet(query.overwrite), ignoreAcls: isSet(query.ignoreAcls) };
+        const flags = {
+          overwrite: isSet(query.overwrite),
+          ignoreAcls: isSet(query.ignoreAcls),
+          acceptChanges: isSet(query.acceptChanges),
+        };
         const plan = (tree: LiveTree) => planImport(tree, path, znodes(), flags);
-        return this.#transfer(
-          { request, reply },
-          new Written('import', query.message),
-          { plan, digests },
-          query,
-          [text, JSON.stringify(flags)],
-        );
+        const call = { request, reply, subject: { path, canAccept: false } };
+        const input = [text, JSON.stringify([flags.overwrite, flags.ignoreAcls])];
+        return this.#transfer(call, new Written('import', query.message), { plan }, query, input);
       });
     });
   }
@@ -124,46 +129,59 @@ export class SubtreeRoutes {
   async #previewDeletion(call: Call, path: string, query: DeleteQuery): Promise<DeletePreview> {
     const total = await this.#deletedCount(call, path, query);
     const series = { plan: (tree: ReadableTree) => planDeletion(tree, path), digests, total };
-    const { preview, digest } = await this.#read(call, (tree) => previewSeries(tree, series));
+    const [root, planned] = await this.#read(call, async (tree) => {
+      return [await readRoot(tree, path), await previewSeries(tree, series)] as const;
+    });
+    const { preview } = planned;
     if (preview.conflicts[0] !== undefined) throw conflictError(preview.conflicts[0]);
     return {
       znodes: preview.counts.delete,
       ephemerals: preview.noteCount('ephemeral'),
       dataBytes: preview.deletedBytes,
       paths: firstNames(preview.paths.delete),
-      digest,
+      digest: ShownDigest.format(planned.digest, planned, root),
     };
   }
 
-  /** Without a digest, nothing was confirmed, and the deletion takes whatever is there. */
+  /** Without a digest, or with `acceptChanges`, the deletion takes whatever is there. */
   async #delete(
     call: Call,
     path: string,
     query: DeleteQuery,
     rootVersion: number,
   ): Promise<Deleted> {
-    const isUnconditional = query.digest === undefined;
+    const shown = query.digest === undefined ? undefined : new ShownDigest(query.digest);
+    const acceptsChanges = isSet(query.recursive) && isSet(query.acceptChanges);
+    const isUnconditional = shown === undefined || acceptsChanges;
+    const options = {
+      isUnconditional,
+      rootVersion,
+      rootExpectation: acceptsChanges ? shown?.root : undefined,
+    };
     const series = {
-      plan: (tree: LiveTree) => planDeletion(tree, path, { isUnconditional, rootVersion }),
+      plan: (tree: LiveTree) => planDeletion(tree, path, options),
       total: await this.#deletedCount(call, path, query),
       ...(!isUnconditional && { digests }),
     };
     const attemptsMax =
-      isUnconditional && isSet(query.inParts) ? adminLimits.deletionAttemptsMax : 1;
+      isUnconditional && (isSet(query.inParts) || acceptsChanges)
+        ? adminLimits.deletionAttemptsMax
+        : 1;
     const written = new Written('delete', query.message);
     return this.#write(
       call,
       written,
       async (tree) => {
         for (let attempts = 1; ; attempts++) {
-          const { preview, digest, apply } = await checkSeries(tree, series, false);
-          const [conflict] = preview.conflicts;
+          const checked = await checkSeries(tree, series, false);
+          const [conflict] = checked.preview.conflicts;
           if (conflict?.code === ErrorCode.noNode && written.editCount > 0) break;
           if (conflict !== undefined) throw conflictError(conflict);
-          requireDigest(query.digest, digest);
+          shown?.requireRoot(path, await readRoot(tree, path));
+          if (!isUnconditional) shown.requirePlans(checked.digest, checked, call.subject);
           const before = written.editCount;
           try {
-            await apply(written);
+            await checked.apply(written);
             break;
           } catch (error) {
             const isOutdated =
@@ -201,16 +219,22 @@ export class SubtreeRoutes {
   ): Promise<ImportReport> {
     return this.#write(call, written, async (tree) => {
       const isDryRun = isSet(query.dryRun);
-      const checked = await checkSeries(tree, series, isDryRun);
+      const { subject } = call;
+      const isBound = isDryRun || !series.acceptsChanges;
+      const checked = await checkSeries(tree, isBound ? { ...series, digests } : series, isDryRun);
       const { preview } = checked;
-      const report = reportOf(preview, hash([checked.digest, ...input]));
+      const plans = hash([checked.digest, ...input]);
+      const root = await readRoot(tree, subject.path);
+      const report = reportOf(preview, ShownDigest.format(plans, checked, root));
       if (isDryRun) return report;
       const [first] = preview.conflicts;
       if (first?.code !== undefined && first.name === undefined) throw conflictError(first);
-      if (first !== undefined) return report;
-      requireDigest(query.digest, report.digest);
-      await checked.apply(written);
-      return { ...report, applied: true };
+      if (first !== undefined) throw refusedReport(first, report);
+      const shown = query.digest === undefined ? undefined : new ShownDigest(query.digest);
+      if (subject.canAccept || series.acceptsChanges) shown?.requireRoot(subject.path, root);
+      if (isBound) shown?.requirePlans(plans, checked, subject);
+      const changedPath = await checked.apply(written);
+      return { ...report, applied: true, ...(changedPath !== null && { changedPath }) };
     });
   }
 
@@ -225,7 +249,7 @@ export class SubtreeRoutes {
     return patiently({ admin: this.#admin, request }, running);
   }
 
-  /** Reads without the session, which is faster, and shows the kinds of znodes. */
+  /** Reads without the session, which is faster. */
   #write<Result extends object>(
     call: Call,
     written: Written,
@@ -236,7 +260,7 @@ export class SubtreeRoutes {
       const own = clientLiveTree(zk, this.#admin.settings.frameBytesMax);
       const result = await work({ ...own, ...readable, sync: () => own.sync() }).catch(
         async (error: unknown) => {
-          throw await stoppedError(error, written, zk, details?.());
+          throw await stoppedError(error, written, zk, details?.(), call.subject);
         },
       );
       return { ...result, ...(await changeField(written, zk)) };
@@ -250,31 +274,7 @@ export class SubtreeRoutes {
 interface Call {
   readonly request: FastifyRequest;
   readonly reply: FastifyReply;
-}
-
-function reportOf(preview: Preview, digest: string): ImportReport {
-  const { counts, paths, conflicts, conflictCount, isExact } = preview;
-  const listed = firstNames(conflicts.map(({ path }) => path)).length;
-  const entries = (action: ImportEntry['action'], all: readonly string[]): ImportEntry[] =>
-    firstNames(all).map((path) => ({ path, action }));
-  return {
-    applied: false,
-    created: counts.create,
-    changed: counts.set,
-    unchanged: preview.noteCount('unchanged'),
-    ephemerals: preview.noteCount('ephemeral'),
-    conflicts: conflictCount,
-    entries: [
-      ...conflicts.slice(0, listed).map(({ path, name, reason }): ImportEntry => {
-        return { path, action: 'conflict', ...(name && { reason: name }), detail: reason };
-      }),
-      ...entries('change', paths.set),
-      ...entries('create', paths.create),
-    ],
-    notes: [],
-    isExact,
-    digest,
-  };
+  readonly subject: Subject;
 }
 
 const outdatedCodes: readonly ErrorCode[] = [ErrorCode.noNode, ErrorCode.notEmpty];
@@ -299,5 +299,9 @@ const schemas = {
     consumes: [linesType],
   },
   copy: { ...transfer, summary: 'Copies a subtree to a new path, without its ephemerals' },
-  move: { ...transfer, summary: 'Moves a subtree to a new path, in one transaction' },
+  move: {
+    ...transfer,
+    querystring: MoveQuery,
+    summary: 'Moves a subtree to a new path, in one transaction',
+  },
 };

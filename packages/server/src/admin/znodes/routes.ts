@@ -1,4 +1,3 @@
-import { Readable } from 'node:stream';
 import {
   ChildrenPage,
   ExportQuery,
@@ -20,6 +19,7 @@ import type { Api } from '../http/api.ts';
 import type { Jobs } from '../http/jobs.ts';
 import { responseEnd } from '../http/response-end.ts';
 import { pageOf } from './children-page.ts';
+import { exportBody } from './export-body.ts';
 import { statOf } from './stats.ts';
 import type { TreeReader } from './tree-reader.ts';
 import { found, validPath } from './znode-errors.ts';
@@ -47,11 +47,13 @@ export function readRoutes(api: Api, { main }: Admin, reader: TreeReader, jobs: 
     const path = validPath(request.query.path);
     return reader.walk(request.visitor, reply.raw, async (tree) => {
       const total = found(path, await main.ask('subtreeSize', request.visitor, path)).znodes;
-      const job = { counts: noCounts(), skipsUnreadable: true, total };
-      await jobs.run(request, (observer) => {
-        const lines = Readable.from(exportTree({ ...tree, observer }, path, job), {
-          objectMode: false,
-        });
+      const job = {
+        counts: noCounts(),
+        skipsUnreadable: isSet(request.query.skipUnreadable),
+        total,
+      };
+      await jobs.run(request, async (observer) => {
+        const lines = await exportBody(exportTree({ ...tree, observer }, path, job));
         return download(reply, linesType, 'znodes.jsonl', lines);
       });
     });

@@ -72,7 +72,8 @@ export class TreeReader {
         adminLimits.walkedNamesShare * memory.limits.memoryBytes,
       ),
       limits: { ...subtreeLimits, keptSeriesBytesMax },
-      sync: async () => {},
+      sync: () => this.#main.ask('lastZxid', visitor),
+      readerZones: (root) => this.#main.ask('readerZones', visitor, root),
       read: async (paths, withData) =>
         this.#main.ask('walkedZnodes', beforeRead(), firstNames(paths), withData),
       // A walk asks for many lists at once, and they share their messages.

@@ -8,8 +8,17 @@ import {
   ttlMsOf,
   writeChildPage,
 } from '@meerkat/engine';
-import { asZxid, childPath, JuteWriter, type PageRange, Perms, wholeList } from '@meerkat/protocol';
-import type { LiveZnode } from '@meerkat/subtree';
+import {
+  asZxid,
+  childPath,
+  JuteWriter,
+  type PageRange,
+  Perms,
+  type ReaderZone,
+  wholeList,
+  type Zxid,
+} from '@meerkat/protocol';
+import type { Lifetime, LiveZnode } from '@meerkat/subtree';
 import type { AdminContext } from '../access/admin-context.ts';
 import { adminLimits } from '../base/limits.ts';
 import type { Sliced } from '../base/query-types.ts';
@@ -39,6 +48,17 @@ export class WalkAnswers {
     const node = findReadable(this.#context, visitor, path);
     if (typeof node === 'string') return node;
     return { znodes: 1 + this.#context.replica.state.tree.znodes.allChildrenCount(node) };
+  }
+
+  lastZxid(visitor: Visitor): Zxid {
+    this.#context.access.requireAdmitted(visitor);
+    return asZxid(this.#context.replica.state.lastProcessedZxid);
+  }
+
+  readerZones(visitor: Visitor, root: string): ReaderZone[] {
+    this.#context.access.requireAdmitted(visitor);
+    const { inForce } = this.#context.replica.state.rules;
+    return inForce.readerZones.within(root, inForce.of(visitor.ids));
   }
 
   /** Hashes are masked as by getACL. */
@@ -97,7 +117,10 @@ export class WalkAnswers {
       czxid: asZxid(znodes.czxid(node)),
       mzxid: asZxid(znodes.mzxid(node)),
       pzxid: asZxid(znodes.pzxid(node)),
-      ...(kind !== 'persistent' && { lifetime: { kind, ttlMs } }),
+      lifetime: kind === 'container' || kind === 'ttl' ? { kind, ttlMs } : persistent,
     };
   }
 }
+
+/** A message copies one shared object only once. */
+const persistent: Lifetime = { kind: 'persistent', ttlMs: null };

@@ -35,7 +35,10 @@ An argument is missing. Usage: mv [-m message] path new-path
 The session has ended. Open a new one with: connect
 `,
   );
-  assert.match(await run('help cp'), /^cp \[-r\] path new-path\n -r +Copy/);
+  assert.match(
+    await run('help cp'),
+    /^cp \[-r\] \[-accept\] \[-m message\] path new-path\n -accept .*\n -m .*\n -r +Copy/,
+  );
 });
 
 test('the name in the prompt does not follow the shell to other servers', async (t) => {

@@ -3,6 +3,7 @@ import { errorOf } from '@meerkat/client';
 import { ErrorCode } from '@meerkat/protocol';
 import { CliError, type CommandContext, liveTreeOf } from '@meerkat/shell';
 import {
+  ChangedSeriesError,
   checkSeries,
   type EditConflict,
   inexactText,
@@ -42,8 +43,13 @@ export async function runSeries(
     throw new CliError([head, ...lines].join('\n'));
   }
   if (!preview.isExact) context.err(inexactText);
+  for (const text of preview.noteTexts) context.err(text);
   if (isDryRun) return preview;
-  await apply(written).catch(async (error: unknown) => {
+  const changedPath = await apply(written).catch(async (error: unknown) => {
+    if (error instanceof ChangedSeriesError && error.path !== null) {
+      const next = error.isComplete ? await undoOffer(context, written) : 'Nothing was copied.';
+      throw new CliError(`${error.message}\n${next}\n${acceptText}`);
+    }
     const exitCode = error instanceof CliError ? error.exitCode : 1;
     const isNothing = written.editCount === 0 && !written.isUnanswered;
     const count = counted(written.editCount, 'znode');
@@ -62,8 +68,11 @@ export async function runSeries(
       exitCode,
     );
   });
+  if (changedPath !== null) context.err(`${changedPath} has changed during the copy.`);
   return preview;
 }
+
+const acceptText = 'Stop the writers of the source, or accept their changes with cp -accept.';
 
 /**
  * The number of znodes in a subtree. ZooKeeper has to walk it, so it is asked only for a terminal.
@@ -76,6 +85,7 @@ export async function totalOf(
 }
 
 function conflictText({ path, reason, name, code }: EditConflict): string {
+  if (name === 'sourceChanged') return `${path} ${reason}. Accept that with import -accept`;
   if (name === 'differs') return `${path} ${reason}, which import -f replaces`;
   return `${path} ${reason}${code === ErrorCode.noAuth ? '. Sign in with addauth' : ''}`;
 }

@@ -3,6 +3,7 @@ import { existsSync, readFileSync, writeFileSync } from 'node:fs';
 import { test } from 'node:test';
 import { gzipSync } from 'node:zlib';
 import { type MultiOperation, openAcl, type ZooKeeper } from '@meerkat/client';
+import { containerTtl } from '@meerkat/protocol';
 import { friendlyScript } from '../../../../testing/friendly-script.ts';
 
 const znodes = { '/a': '{"pool":1}', '/a/b': '\x00\x01', '/a/b/c': '猫鼬' };
@@ -181,4 +182,88 @@ test('an export in gzip is imported, unless it is truncated', async (t) => {
   assert.match(await run(`import /z ${file}`), /gzip stream is damaged or truncated/);
   writeFileSync(file, packed);
   assert.match(await run(`import /z ${file}`, 'get /z'), /Imported 1 new.*packed/s);
+});
+
+test('cp, mv, export and import keep containers and the counters of all parents', async (t) => {
+  const { run, client, file } = await friendlyScript(t, { '/a': '', '/a/empty': '', '/a/q': '' });
+  await run('create -c /a/box', 'create /a/box/item');
+  const add = (parent: string) =>
+    client.create(`${parent}/n`, '', { mode: 'persistentSequential' });
+  for (let count = 0; count < 5; count++)
+    for (const parent of ['/a/empty', '/a/q']) await client.delete(await add(parent));
+  await add('/a/q');
+  await run('cp -r /a /copy', 'mv /copy /moved', `export /moved ${file}`, `import /new ${file}`);
+  await run('create /old', 'create /old/q', `import /old ${file}`);
+  for (const root of ['/moved', '/new', '/old']) {
+    assert.equal(await add(`${root}/empty`), `${root}/empty/n0000000005`);
+    assert.equal(await add(`${root}/q`), `${root}/q/n0000000006`);
+    assert.equal((await client.getAclAndKind(`${root}/box`)).ttlMs, containerTtl);
+    assert.equal((await client.getAclAndKind(root)).ttlMs, 0);
+  }
+});
+
+test('after the import of a first format, new items follow the imported ones', async (t) => {
+  const { run, client, file } = await friendlyScript(t, { '/old': '' });
+  writeFileSync(file, '{"export":1}\n{"path":"/"}\n{"path":"/n0000000027"}\n{"end":{}}\n');
+  for (const root of ['/new', '/old']) {
+    await run(`import ${root} ${file}`);
+    const item = await client.create(`${root}/n`, '', { mode: 'persistentSequential' });
+    assert.equal(item, `${root}/n0000000028`);
+  }
+});
+
+test('an import refuses an existing znode whose counter or kind it cannot keep', async (t) => {
+  const { run, shell, file } = await friendlyScript(t, { '/old': '' });
+  const importing = (flags: string, fields: string) => {
+    writeFileSync(file, `{"export":2}\n{"path":"/","data":"",${fields}}\n{"end":{}}\n`);
+    return run(`import ${flags} /old ${file}`);
+  };
+  assert.match(await importing('', '"counter":9000000'), /only a superuser can raise to 9000000/);
+  assert.match(await importing('', '"kind":"container"'), /is persistent, but a container in/);
+  assert.equal(shell.exitCode, 1);
+  assert.match(await importing('-f', '"kind":"container"'), /The kind of \/old differs/);
+  assert.equal(shell.exitCode, 0);
+});
+
+test('cp names a znode that changes meanwhile, and fails unless that is accepted', async (t) => {
+  const { run, shell, client, other } = await friendlyScript(t, znodes);
+  beforeMulti(client, () => other.setData('/a/b', 'newer'));
+  assert.match(
+    await run('cp -r /a /one'),
+    /\/a\/b has changed meanwhile.\nTo undo.*\n.*cp -accept/,
+  );
+  assert.equal(shell.exitCode, 1);
+  beforeMulti(client, () => other.setData('/a/b', 'newest'));
+  assert.match(
+    await run('cp -r -accept /a /two'),
+    /^\/a\/b has changed during the copy.\nCopied 3/,
+  );
+  assert.equal(shell.exitCode, 0);
+});
+
+test('an export with half a transaction is imported only if that is accepted', async (t) => {
+  const { run, shell, client, other, file } = await friendlyScript(t, znodes);
+  const list = client.getChildrenPage.bind(client);
+  t.mock.method(client, 'getChildrenPage', async (path: string) => {
+    if (path === '/a')
+      await other.multi(['/a', '/a/b'].map((each) => ({ op: 'setData', path: each, data: 'new' })));
+    return list(path);
+  });
+  assert.match(await run(`export /a ${file}`), /\/a\/b has changed during the export/);
+  assert.match(await run(`import /z ${file}`), /Nothing was written.*\n {2}\/z\/b was changed/);
+  assert.equal(shell.exitCode, 1);
+  assert.match(await run(`import -accept /z ${file}`), /^Imported 3 new/);
+});
+
+test('cp and import write a value that fills a plain create or setData', async (t) => {
+  const { run, client, file } = await friendlyScript(t, { '/a': '', '/a/s': '' });
+  // The header of a setData, its two lengths, its path and its version. A create has an ACL too.
+  const bytes = client.requestBytesMax - 24;
+  await client.create('/a/c', new Uint8Array(bytes - 27));
+  await client.setData('/a/s', new Uint8Array(bytes));
+  await run('cp -r /a /b', `export /a ${file}`, `import /c ${file}`);
+  for (const root of ['/b', '/c']) {
+    assert.equal((await client.exists(`${root}/c`))?.dataLength, bytes - 27);
+    assert.equal((await client.exists(`${root}/s`))?.dataLength, bytes);
+  }
 });

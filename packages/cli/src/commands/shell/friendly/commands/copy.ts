@@ -9,8 +9,14 @@ import { messageOf, messageOption, undoOffer } from '../base/undo-offer.ts';
 export const cpCommand: FriendlyCommand = {
   name: 'cp',
   summary: 'copy a znode, or with -r a subtree, to a new path',
-  syntax: '[-r] [-m message] path new-path',
-  options: { options: [{ name: 'r', description: 'Copy the descendants too' }, messageOption] },
+  syntax: '[-r] [-accept] [-m message] path new-path',
+  options: {
+    options: [
+      { name: 'r', description: 'Copy the descendants too' },
+      { name: 'accept', description: 'Succeed although the source changes meanwhile' },
+      messageOption,
+    ],
+  },
   argsMin: 2,
   operands: ['path', 'path'],
   async run({ args: [, from = '', to = ''], options }, context) {
@@ -18,7 +24,11 @@ export const cpCommand: FriendlyCommand = {
     if (!options.has('r') && numChildren > 0)
       throw new CliError(`${from} has children. Copy them too with: cp -r`);
     const plan = (tree: LiveTree) => planCopy(tree, from, to);
-    const series = { plan, total: await totalOf(context, from) };
+    const series = {
+      plan,
+      acceptsChanges: options.has('accept'),
+      total: await totalOf(context, from),
+    };
     const words = { verb: 'copied', rest: `Or delete ${to}, and copy again.` };
     const written = new Written('copy', messageOf({ options }));
     report('Copied', await runSeries(context, series, written, words), to, context);
@@ -54,6 +64,4 @@ async function checkPaths(from: string, to: string, { client }: CommandContext) 
 function report(verb: string, preview: Preview, to: string, context: CommandContext): void {
   context.err(`${verb} ${counted(preview.counts.create, 'znode')} to ${to}.`);
   reportEphemerals({ ephemerals: preview.noteCount('ephemeral') }, context);
-  if (preview.noteCount('lowCounter') > 0)
-    context.err('New sequential znodes there can get lower numbers than the existing ones.');
 }

@@ -1,6 +1,7 @@
 import { open, rm } from 'node:fs/promises';
 import { gunzipSync } from 'node:zlib';
 import { bytesText, counted } from '@meerkat/api/text';
+import { joinPaths } from '@meerkat/protocol';
 import { decodeText, readBytes } from '@meerkat/protocol/node';
 import { CliError, checkPath, noOptions, shellLimits } from '@meerkat/shell';
 import {
@@ -29,8 +30,9 @@ export const exportCommand: FriendlyCommand = {
   operands: ['path', 'file'],
   async run({ args: [, root = '', file] }, context) {
     const counts = noCounts();
-    let [hasMasked, bytes] = [false, 0];
-    const onZnode = ({ acl }: ExportedZnode): void => {
+    let [hasMasked, lacksKinds, bytes] = [false, false, 0];
+    const onZnode = ({ acl, unknown }: ExportedZnode): void => {
+      lacksKinds ||= unknown !== undefined;
       hasMasked ||= acl.some(isMasked);
     };
     const copy = async (write: (text: string) => unknown): Promise<void> => {
@@ -43,6 +45,14 @@ export const exportCommand: FriendlyCommand = {
     await (file === undefined ? copy(context.write) : writeNewFile(file, copy));
     context.err(`Exported ${counted(counts.znodes, 'znode')}.`);
     reportEphemerals(counts, context);
+    if (counts.changed !== undefined)
+      context.err(
+        `${joinPaths(root, counts.changed)} has changed during the export, so only import -accept takes the file.`,
+      );
+    if (lacksKinds)
+      context.err(
+        'ZooKeeper does not show containers and TTL znodes, so they are exported as persistent.',
+      );
     if (hasMasked)
       context.err(
         'Some ACLs cannot be restored: only the ADMIN right shows their password hashes.',
@@ -75,12 +85,13 @@ async function writeNewFile(
 export const importCommand: FriendlyCommand = {
   name: 'import',
   summary: 'create the znodes of an export at a path',
-  syntax: '[-n] [-f] [-open] [-m message] path file',
+  syntax: '[-n] [-f] [-open] [-accept] [-m message] path file',
   options: {
     options: [
       { name: 'n', description: 'Only list the changes' },
       { name: 'f', description: 'Replace the data of existing znodes' },
       { name: 'open', description: 'Ignore the ACLs: new znodes are open to every client' },
+      { name: 'accept', description: 'Take an export whose source has changed while it was read' },
       messageOption,
     ],
   },
@@ -89,7 +100,11 @@ export const importCommand: FriendlyCommand = {
   async run({ args: [, root = '', file = ''], options }, context) {
     checkPath(root);
     const text = await readExportFile(file);
-    const flags = { overwrite: options.has('f'), ignoreAcls: options.has('open') };
+    const flags = {
+      overwrite: options.has('f'),
+      ignoreAcls: options.has('open'),
+      acceptChanges: options.has('accept'),
+    };
     const plan = (tree: LiveTree) => planImport(tree, root, parseExport(text), flags);
     const words = { verb: 'written', rest: 'To write the rest, run the command again.' };
     const isDryRun = options.has('n');

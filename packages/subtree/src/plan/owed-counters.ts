@@ -1,0 +1,76 @@
+import { ErrorCode, PathMap, parentOf } from '@meerkat/protocol';
+import { subtreeLimits } from '../base/limits.ts';
+import type { Abilities } from '../tree/abilities.ts';
+import type { EditConflict, PlanNote } from './edit-plan.ts';
+
+/** A sequence counter that is below that of its source. */
+interface Debt {
+  readonly minimum: number;
+  /** Whether the minimum only follows from the names of the children. */
+  readonly isInferred: boolean;
+  /** Its value after the planned creates. */
+  counter: number;
+  /** Its value before the current plan. */
+  earlierCounter: number;
+  plan: number;
+  hasNewChild: boolean;
+}
+
+/** What the last plan of a series does about the counters that are still too low. */
+export interface Settlement {
+  /** The minimum of each counter that it advances, and the counter before that plan. */
+  readonly advanced: (readonly [path: string, minimum: number, counter: number])[];
+  readonly notes: PlanNote[];
+  readonly conflicts: EditConflict[];
+}
+
+/**
+ * The counters that a series cannot raise while it creates their znodes. Each child advances one,
+ * so only the last plan knows how many numbers are missing.
+ */
+export class OwedCounters {
+  readonly #debts = new PathMap<Debt>();
+  #plan = 0;
+
+  get isEmpty(): boolean {
+    return this.#debts.size === 0;
+  }
+
+  beginPlan(): void {
+    this.#plan++;
+  }
+
+  add(path: string, counter: number, minimum: number, isInferred: boolean): void {
+    if (counter >= minimum) return;
+    const debt = { minimum, isInferred, counter, earlierCounter: counter, hasNewChild: false };
+    this.#debts.set(path, { ...debt, plan: this.#plan });
+  }
+
+  onCreate(path: string): void {
+    const debt = this.isEmpty ? undefined : this.#debts.get(parentOf(path));
+    if (debt === undefined) return;
+    if (debt.plan !== this.#plan) [debt.plan, debt.earlierCounter] = [this.#plan, debt.counter];
+    debt.hasNewChild = true;
+    if (++debt.counter >= debt.minimum) this.#debts.delete(parentOf(path));
+  }
+
+  /** Without `raise`, each missing number takes a temporary child, up to `stepsMax` in all. */
+  settle(raises: Abilities['raises']): Settlement {
+    const settlement: Settlement = { advanced: [], notes: [], conflicts: [] };
+    let stepsLeft: number = subtreeLimits.stepsMax;
+    for (const [path, debt] of this.#debts) {
+      const { minimum, counter, isInferred } = debt;
+      const steps = raises === 'all' ? 0 : minimum - counter;
+      if (steps <= stepsLeft) {
+        stepsLeft -= steps;
+        const before = debt.plan === this.#plan ? debt.earlierCounter : counter;
+        settlement.advanced.push([path, minimum, before]);
+      } else if (raises === 'new' && !isInferred) {
+        const reason = `exists with the sequence counter ${counter}, which only a superuser can raise to ${minimum}: choose a new path, or delete it first`;
+        settlement.conflicts.push({ path, reason, code: ErrorCode.noAuth });
+      } else if (!isInferred || debt.hasNewChild)
+        settlement.notes.push({ type: 'lowCounter', path });
+    }
+    return settlement;
+  }
+}
