@@ -18,10 +18,10 @@ import {
   type ZooKeeper,
 } from '@meerkat/client';
 import {
+  beginJournal,
   checkSeries,
   clientLiveTree,
   editsBetween,
-  fitEdits,
   type LiveTree,
   Present,
   persistent,
@@ -30,11 +30,13 @@ import {
   planMove,
   planResume,
   planRollBack,
-  startOfJournal,
+  storedPlan,
   Written,
 } from '@meerkat/subtree';
 import { digests } from '#packages/server/src/admin/writes/plan-digest.ts';
+import { MemoryFolder } from '#packages/simulator/src/subtree/memory-folder.ts';
 import { findProgressPlace } from '#packages/subtree/src/apply/progress-znode.ts';
+import { fitEdits } from '#packages/subtree/src/plan/fit-edits.ts';
 import {
   type AdminServer,
   adminKeys,
@@ -324,27 +326,31 @@ describe('a change of a subtree does what its preview said', () => {
     const edits = editsBetween(path, before, { ...persistent, data: Buffer.from('of cay'), acl });
     const curtain = { path, acl: before.acl.slice(0, 1), isClosed: false };
     const plan = { ...(await fitEdits(edits, present)), minimums: new Map(), notes: [], curtain };
-    return { ...startOfJournal(plan), save: () => {} };
+    const stored = storedPlan({ ...plan, branches: [[], []] });
+    return beginJournal(new MemoryFolder(), [stored], () => tree.sync());
   }
 
   test('a resumed undo gives no temporary ACL to a root that it skips', async () => {
     const tree = clientLiveTree(zk, 1_048_575);
     const journal = await planHandOver(tree, '/skipped');
-    assert.deepEqual((await planResume(tree, journal)).curtain, journal.plan.curtain);
+    assert.deepEqual(
+      (await Array.fromAsync(planResume(tree, journal)))[0].curtain,
+      journal.plan.curtain,
+    );
     await zk.setData('/skipped', 'newer');
-    const { edits, curtain, conflicts } = await planResume(tree, journal);
+    const [{ edits, curtain, conflicts }] = await Array.fromAsync(planResume(tree, journal));
     assert.deepEqual([edits, curtain], [[], null]);
     assert.doesNotMatch(JSON.stringify(conflicts), /temporary/);
   });
 
   test('an interrupted undo says which znode keeps a temporary ACL', async () => {
     const tree = clientLiveTree(zk, 1_048_575);
-    const begun = await planHandOver(tree, '/half');
-    const journal = { ...begun, progress: { ...begun.progress, written: 1, sent: 1 } };
+    const journal = await planHandOver(tree, '/half');
+    journal.save({ ...journal.progress, written: 1, sent: 1 });
     await zk.setAcl('/half', aclFor('ann:a'));
     await zk.setData('/half', 'newer');
     for (const plan of [planResume, planRollBack]) {
-      const { edits, conflicts } = await plan(tree, journal);
+      const [{ edits, conflicts }] = await Array.fromAsync(plan(tree, journal));
       assert.deepEqual(edits, []);
       assert.match(conflicts.at(-1)?.reason ?? '', /keeps a temporary ACL/);
     }

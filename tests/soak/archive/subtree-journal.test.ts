@@ -2,22 +2,16 @@ import assert from 'node:assert/strict';
 import { after, test } from 'node:test';
 import { creatorAllAcl, NoAuthError } from '@meerkat/client';
 import {
-  type CheckedPlan,
-  checkPlan,
-  type Journal,
+  beginRun,
+  finishRun,
+  isProgressPath,
   type LiveTree,
-  type Progress,
-  planResume,
-  planRollBack,
-  rollBackJournal,
-  startOfJournal,
-  Written,
-  writeParts,
+  type PlanRun,
+  subtreeLimits,
 } from '@meerkat/subtree';
-import { findProgressPlace } from '#packages/subtree/src/apply/progress-znode.ts';
-import { recordingSender } from '#packages/subtree/src/apply/record-parts.ts';
+import { MemoryFolder } from '#packages/simulator/src/subtree/memory-folder.ts';
 import { superuserKey } from '../../support/admin/superuser.ts';
-import { EditedTree, problems } from '../../support/archive/edited-tree.ts';
+import { EditedTree, type Plan, problems } from '../../support/archive/edited-tree.ts';
 import { ServerProcess } from '../../support/server-process.ts';
 
 const server = await ServerProcess.start({
@@ -58,73 +52,98 @@ async function accident(damage: (path: string) => Promise<void>) {
   return { parent, path, plan, good, bad: await ann.dump(parent) };
 }
 
-function journalOf(plan: CheckedPlan): Journal {
-  const save = (progress: Progress): void => {
-    journal.progress = progress;
-  };
-  const journal = { ...startOfJournal(plan), save };
-  return journal;
-}
+/** The runs of one restore. */
+class Runs {
+  readonly #folder = new MemoryFolder();
 
-const place = (await findProgressPlace(tree, zk.sessionId, [])) ?? assert.fail();
+  begin(plan: Plan, step = Infinity) {
+    return this.#run({}, step, (run) => beginRun(run, plan));
+  }
 
-async function write(plan: CheckedPlan, journal: Journal | null, lossy = tree): Promise<void> {
-  const send = journal ? await recordingSender(lossy, journal, place) : undefined;
-  await writeParts(lossy, plan, new Written('undo'), send);
-}
+  finish(rollBack: boolean, step = Infinity) {
+    const journal = this.#folder.readJournal() ?? assert.fail('there is no journal');
+    return this.#run({ rollBack }, step, (run) => finishRun(run, journal));
+  }
 
-/** Loses the request of part `step / 2` for an even step, and its reply for an odd one. */
-async function interrupt(plan: CheckedPlan, step: number, journal: Journal | null): Promise<void> {
-  let left = step;
-  const lost = new Error('The connection is lost');
-  const lose: LiveTree['write'] = async (writes) => {
-    if (writes[0]?.path === place.path) return tree.write(writes);
-    if (left-- === 0) throw lost;
-    const outcome = await tree.write(writes);
-    if (left-- === 0) throw lost;
-    return outcome;
-  };
-  await write(plan, journal, { ...tree, write: lose }).catch((error) => assert.equal(error, lost));
+  get isFinished(): boolean {
+    return this.#folder.readJournal() === null;
+  }
+
+  /** Loses the request of part `step / 2` for an even step, and its reply for an odd one. */
+  async #run<Result>(options: object, step: number, work: (run: PlanRun) => Promise<Result>) {
+    let left = Infinity;
+    const lost = new Error('The connection is lost');
+    const write: LiveTree['write'] = async (writes) => {
+      const isTrial = writes.at(-1)?.op === 'check';
+      if (isTrial || isProgressPath(writes[0]?.path ?? '')) return tree.write(writes);
+      if (left-- === 0) throw lost;
+      const outcome = await tree.write(writes);
+      if (left-- === 0) throw lost;
+      return outcome;
+    };
+    const run: PlanRun = {
+      tree: { ...tree, write },
+      scratch: ann.scratch,
+      raise: true,
+      listedCharactersMax: Infinity,
+      id: zk.sessionId,
+      options: { apply: true, ...options },
+      folder: this.#folder,
+      async beginWriting() {
+        left = step;
+        return zk.session ?? assert.fail();
+      },
+      // All runs share a session, so no part can be on its way.
+      connect: async () => ({ close: async () => {} }),
+      historyCommand: (path) => path,
+      conflictLines: (conflicts) => conflicts.map(({ path }) => path),
+      show: () => {},
+    };
+    return work(run).catch((error) => {
+      if (error !== lost) throw error;
+    });
+  }
 }
 
 for (const [name, damage] of Object.entries(damages)) {
-  for (const planRest of [planResume, planRollBack]) {
-    const resumes = planRest === planResume;
-    test(`the restore of a ${name} subtree ${resumes ? 'resumes' : 'rolls back'} from every step, also twice`, async () => {
-      for (let step = 0, steps = 1; step < steps; step++) {
-        const { parent, path, plan, good, bad } = await accident(damage);
-        steps = 2 * plan.schedule.parts.length;
-        assert.ok(steps >= 10);
-        const journal = journalOf(plan);
-        await interrupt(plan, step, journal);
-        const rest = await planRest(tree, journal);
-        journal.save(rest.progress);
-        await interrupt(
-          await checkPlan(tree, rest),
-          1,
-          resumes ? journal : rollBackJournal(journal),
-        );
-        await ann.apply(await checkPlan(tree, await planRest(tree, journal)));
-        assert.deepEqual(await ann.dump(parent), resumes ? good : bad, `step ${step}`);
-        // The counter is at its minimum of 2 before the child of a later part advances it.
-        if (resumes) assert.equal((await zk.exists(`${path}/a`))?.cversion, 5);
-      }
+  for (const [size, planZnodesMax] of [
+    ['one plan', 4000],
+    ['many plans', 1],
+  ] as const) {
+    for (const resumes of [true, false]) {
+      test(`the restore of a ${name} subtree in ${size} ${resumes ? 'resumes' : 'rolls back'} from every step, also twice`, async () => {
+        Object.assign(tree, { limits: { ...subtreeLimits, planZnodesMax } });
+        for (let step = 0, steps = 1; step < steps; step++) {
+          const { parent, path, plan, good, bad } = await accident(damage);
+          assert.equal(plan.plans.length > 1, planZnodesMax === 1);
+          steps = 2 * plan.parts;
+          assert.ok(steps >= 10);
+          const runs = new Runs();
+          await runs.begin(plan, step);
+          await runs.finish(!resumes, 1);
+          if (!runs.isFinished) await runs.finish(!resumes);
+          assert.deepEqual(await ann.dump(parent), resumes ? good : bad, `step ${step}`);
+          // The counter is at its minimum of 2 before the child of a later part advances it.
+          if (resumes) assert.equal((await zk.exists(`${path}/a`))?.cversion, 5);
+        }
+      });
+    }
+
+    test(`a curtain hides the root of a ${name} subtree between the parts of ${size}`, async () => {
+      Object.assign(tree, { limits: { ...subtreeLimits, planZnodesMax } });
+      const { path, plan } = await accident(damage);
+      await new Runs().begin(plan, 4);
+      await assert.rejects(zk.getChildren(path), NoAuthError);
     });
   }
-
-  test(`a curtain hides the root of a ${name} subtree between the parts`, async () => {
-    const { path, plan } = await accident(damage);
-    await interrupt(plan, 4, null);
-    await assert.rejects(zk.getChildren(path), NoAuthError);
-  });
 }
 
 test('a resumed restore does not repeat a znode that was consumed meanwhile', async () => {
   const { path, plan } = await accident(damages.deleted);
-  const journal = journalOf(plan);
-  await interrupt(plan, 6, journal);
+  const runs = new Runs();
+  await runs.begin(plan, 6);
   await zk.delete(`${path}/a/b`);
-  await ann.apply(await checkPlan(tree, await planResume(tree, journal)));
+  await runs.finish(false);
   assert.deepEqual(
     [await zk.getChildren(`${path}/a`), (await zk.getChildren(path)).sort()],
     [[], ['a', 'c']],
@@ -133,18 +152,16 @@ test('a resumed restore does not repeat a znode that was consumed meanwhile', as
 
 test('a roll-back keeps the writes of others, and opens the curtain of a root that stays', async () => {
   const { path, plan } = await accident(damages.deleted);
-  const journal = journalOf(plan);
+  const runs = new Runs();
   await zk.create(path, value);
-  await assert.rejects(write(plan, journal), /has changed since/);
-  assert.deepEqual((await planRollBack(tree, journal)).edits, []);
+  await assert.rejects(runs.begin(plan), /has changed since.*Nothing is written/s);
   await zk.delete(path);
-  await interrupt(plan, 6, journal);
+  await runs.begin(plan, 6);
   await zk.setData(`${path}/a`, 'newer');
-  const back = await checkPlan(tree, await planRollBack(tree, journal));
-  assert.deepEqual(problems(back), [
-    `${path}/a has changed since`,
-    `${path} has children that stay`,
+  const back = await runs.finish(true);
+  assert.deepEqual(back?.report.skipped, [
+    { path: `${path}/a`, reason: 'has changed since' },
+    { path, reason: 'has children that stay' },
   ]);
-  await write(back, null);
   assert.deepEqual([await zk.getChildren(path), await zk.getChildren(`${path}/a`)], [['a'], []]);
 });

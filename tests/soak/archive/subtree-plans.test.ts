@@ -50,7 +50,7 @@ test('znodes return with their kinds and missing ancestors, but without ephemera
       ['/kinds/a/box/ttl', 'ttl', 9_000_000, 0],
     ],
   );
-  assert.deepEqual((await root.plan('/kinds/a/box', zxid)).schedule.parts, []);
+  assert.equal((await root.plan('/kinds/a/box', zxid)).parts, 0);
 });
 
 test('numbers that were given out after the target are not given out again', async () => {

@@ -1,4 +1,5 @@
 import assert from 'node:assert/strict';
+import { tmpdir } from 'node:os';
 import {
   planSubtree,
   planUndo,
@@ -6,15 +7,18 @@ import {
   type SubtreeRequest,
   type UndoRequest,
 } from '@meerkat/archive';
+import { ScratchFile } from '@meerkat/archive/scratch-file';
 import { connect, type ZooKeeper } from '@meerkat/client';
 import { asZxid, type Zxid } from '@meerkat/protocol';
 import {
-  type CheckedPlan,
-  checkPlan,
+  type CheckedRepair,
+  checkRepair,
   clientLiveTree,
   type LiveTree,
+  type PlanReport,
+  type Repair,
   Written,
-  writeParts,
+  writeRepair,
 } from '@meerkat/subtree';
 import { openSource } from '#packages/cli/src/past/open-source.ts';
 import { until } from '../until.ts';
@@ -25,10 +29,14 @@ interface Server {
   readonly dataDirectory: string;
 }
 
+/** A repair, with the fields of its report. */
+export type Plan = CheckedRepair & PlanReport;
+
 /** A session that plans and applies restores inside the test process. */
 export class EditedTree {
   readonly zk: ZooKeeper;
   readonly tree: LiveTree;
+  readonly scratch = new ScratchFile(tmpdir, '');
   readonly #server: Server;
 
   private constructor(server: Server, zk: ZooKeeper, requestBytesMax: number) {
@@ -56,29 +64,26 @@ export class EditedTree {
   }
 
   /** Plans the restore of a subtree. */
-  async plan(
-    path: string,
-    zxid: Zxid,
-    options: Partial<SubtreeRequest> = {},
-  ): Promise<CheckedPlan> {
+  async plan(path: string, zxid: Zxid, options: Partial<SubtreeRequest> = {}): Promise<Plan> {
     const source = await openSource(this.#server.dataDirectory);
-    return checkPlan(this.tree, await planSubtree(source, this.tree, { path, zxid, ...options }));
+    return this.#check(
+      await planSubtree(source, this.tree, this.scratch, { path, zxid, ...options }),
+    );
   }
 
   /** Plans the undo of a transaction, or of a range. */
-  async planUndo(firstZxid: Zxid, options: Partial<UndoRequest> = {}): Promise<CheckedPlan> {
+  async planUndo(firstZxid: Zxid, options: Partial<UndoRequest> = {}): Promise<Plan> {
     const source = await openSource(this.#server.dataDirectory);
-    return checkPlan(
-      this.tree,
-      await planUndo(source, this.tree, { firstZxid, lastZxid: firstZxid, ...options }),
+    return this.#check(
+      await planUndo(source, this.scratch, { firstZxid, lastZxid: firstZxid, ...options }),
     );
   }
 
   /** Writes a plan that has no problems, and returns the zxids. */
-  async apply(plan: CheckedPlan): Promise<Zxid[]> {
+  async apply(plan: Plan): Promise<Zxid[]> {
     assert.deepEqual(problems(plan), []);
     const written = new Written('undo');
-    await writeParts(this.tree, plan, written);
+    await writeRepair(this.tree, plan, written);
     return written.zxids;
   }
 
@@ -96,13 +101,23 @@ export class EditedTree {
   }
 
   [Symbol.asyncDispose](): Promise<void> {
+    this.scratch[Symbol.dispose]();
     return this.zk.close();
+  }
+
+  async #check(repair: Repair): Promise<Plan> {
+    const { tree, scratch } = this;
+    const checked = await checkRepair(
+      { tree, scratch, raise: true, listedCharactersMax: Infinity },
+      repair,
+    );
+    return { ...checked, ...checked.report };
   }
 }
 
 /** Returns the conflicts and obstacles of a plan as sentences. */
-export function problems({ conflicts, obstacles }: CheckedPlan): string[] {
-  return [...conflicts, ...obstacles].map(({ path, reason }) => `${path} ${reason}`);
+export function problems({ conflicts, obstacles }: Plan): string[] {
+  return [...conflicts.items, ...obstacles.items].map(({ path, reason }) => `${path} ${reason}`);
 }
 
 /** Waits until a member's log has a transaction. The others can commit it earlier. */

@@ -37,8 +37,10 @@ export const archiveLimits = {
   oldDataBytesMax: 536_870_912,
   /** Ephemerals that a query follows in logs that do not list their deletions. */
   followedEphemeralsMax: 4_000_000,
-  /** Number of znodes that the transactions of one undo have changed. */
-  undonePathsMax: 1_000_000,
+  /** Estimated memory of the changes that a repair sorts at once: those of about 15,000 znodes. */
+  sortedBytesMax: 12_582_912,
+  /** The temporary file of a repair leaves this much of its disk free: two new logs of a server. */
+  scratchDiskFreeBytesMin: 134_217_728,
   /** Number of earlier values of a znode in which an undo looks for the one that has returned. */
   takenBackValuesMax: 100,
   /** Number of logs that are searched for a wrapped counter, when a digest differs. */

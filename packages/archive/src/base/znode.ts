@@ -27,3 +27,25 @@ export interface PastZnode extends Lifetime {
    */
   readonly createCounter: number;
 }
+
+/** Copies data out of the buffer of a reader. */
+export function copyOfData(data: Uint8Array | null): Uint8Array | null {
+  if (data === null) return null;
+  return data.length === 0 ? noData : new Uint8Array(data);
+}
+
+const noData = new Uint8Array();
+
+/**
+ * Returns a function that gives equal ACLs in a row one object. Successive znodes mostly have one
+ * ACL, whose objects are larger than theirs.
+ */
+export function aclSharer(): (acl: readonly Acl[]) => readonly Acl[] {
+  let last: readonly Acl[] = [];
+  const isLast = ({ perms, id }: Acl, at: number) =>
+    perms === last[at]?.perms && id.scheme === last[at]?.id.scheme && id.id === last[at]?.id.id;
+  return (acl) => {
+    if (acl.length !== last.length || !acl.every(isLast)) last = acl;
+    return last;
+  };
+}

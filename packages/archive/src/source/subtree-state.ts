@@ -1,10 +1,10 @@
 import type { SnapshotTarget } from '@meerkat/engine';
-import { type Acl, depthOf, isInSubtree, OpCode, parentOf, type Zxid } from '@meerkat/protocol';
+import { depthOf, isInSubtree, OpCode, parentOf, type Zxid } from '@meerkat/protocol';
 import { ArchiveError } from '../base/archive-error.ts';
 import { archiveLimits } from '../base/limits.ts';
 import type { Stamp } from '../base/point.ts';
 import type { Change, CreateChange, Transaction } from '../base/transaction.ts';
-import type { PastZnode } from '../base/znode.ts';
+import { aclSharer, copyOfData, type PastZnode } from '../base/znode.ts';
 import { SnapshotDecoder } from './snapshot-decoder.ts';
 
 /** Options of a subtree. */
@@ -37,7 +37,7 @@ export class Subtree {
   /** The session of each of these paths. */
   readonly #owners = new Map<string, string>();
   #bytes = 0;
-  #lastAcl: readonly Acl[] = [];
+  readonly #sharedAcl = aclSharer();
 
   constructor(root: string, options: SubtreeOptions = {}) {
     this.root = root;
@@ -76,7 +76,7 @@ export class Subtree {
 
   /** Adds a znode of a snapshot, and copies its data. */
   add(znode: PastZnode): void {
-    this.#put(this.#isWanted(znode.path) ? { ...znode, data: copyOf(znode.data) } : znode);
+    this.#put(this.#isWanted(znode.path) ? { ...znode, data: copyOfData(znode.data) } : znode);
   }
 
   /** Whether an ephemeral exists at a path. It is known for the children of kept znodes too. */
@@ -104,7 +104,13 @@ export class Subtree {
       this.#delete(change.path, stamp.zxid);
     } else if (znode !== undefined && change.type === 'set') {
       const { data, version } = change;
-      this.#put({ ...znode, data: copyOf(data), version, mzxid: stamp.zxid, mtime: stamp.timeMs });
+      this.#put({
+        ...znode,
+        data: copyOfData(data),
+        version,
+        mzxid: stamp.zxid,
+        mtime: stamp.timeMs,
+      });
     } else if (znode !== undefined && change.type === 'setAcl') {
       this.#put({ ...znode, acl: change.acl, aversion: change.version });
     }
@@ -120,8 +126,8 @@ export class Subtree {
     }
     this.#put({
       path,
-      data: this.#isWanted(path) ? copyOf(change.data) : null,
-      acl: this.#shared(change.acl),
+      data: this.#isWanted(path) ? copyOfData(change.data) : null,
+      acl: this.#sharedAcl(change.acl),
       kind,
       owner,
       ttlMs,
@@ -134,15 +140,6 @@ export class Subtree {
       aversion: 0,
       createCounter: 0,
     });
-  }
-
-  /** Successive znodes mostly have one ACL, whose objects are larger than theirs. */
-  #shared(acl: readonly Acl[]): readonly Acl[] {
-    const last = this.#lastAcl;
-    const isLast = ({ perms, id }: Acl, at: number) =>
-      perms === last[at]?.perms && id.scheme === last[at].id.scheme && id.id === last[at].id.id;
-    if (acl.length !== last.length || !acl.every(isLast)) this.#lastAcl = acl;
-    return this.#lastAcl;
   }
 
   #delete(path: string, zxid: Zxid): void {
@@ -203,10 +200,3 @@ const overheadBytes = 500;
 function estimatedBytes({ path, data }: PastZnode): number {
   return overheadBytes + path.length + (data?.length ?? 0);
 }
-
-function copyOf(data: Uint8Array | null): Uint8Array | null {
-  if (data === null) return null;
-  return data.length === 0 ? noData : new Uint8Array(data);
-}
-
-const noData = new Uint8Array();

@@ -24,6 +24,8 @@ export const cliLimits = {
   undoSourcePauseMsMax: 800,
   /** Number of paths of one kind that the text of a plan lists. */
   listedPathsMax: 5,
+  /** Length of the paths of one kind that a plan keeps, to list them or to name a change. */
+  listedCharactersMax: 262_144,
   /** Sessions among which the dry run of a rule looks for its client: the API's largest page. */
   searchedSessionsMax: 10_000,
   /** Sessions that the dry run of a rule prints. */

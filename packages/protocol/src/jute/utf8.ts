@@ -89,6 +89,8 @@ function isContinuation(byte: number | undefined): boolean {
 
 /** The number of bytes that `encodeUtf8` writes for `text`. */
 export function utf8Bytes(text: string): number {
+  // The search for another character is three times as fast as the loop, but has a fixed cost.
+  if (text.length > 24 && !beyondAscii.test(text)) return text.length;
   let bytes = 0;
   for (let i = 0; i < text.length; i++) {
     const unit = text.charCodeAt(i);
@@ -96,6 +98,8 @@ export function utf8Bytes(text: string): number {
   }
   return bytes;
 }
+
+const beyondAscii = /[\x80-\uffff]/;
 
 /**
  * Encodes `text` at `at` like Java's `BinaryOutputArchive.stringToByteBuffer`: each UTF-16 code

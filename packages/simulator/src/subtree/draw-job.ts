@@ -48,6 +48,13 @@ export async function drawJob(
     deleteExtra: isRestore && random.percent(60),
     curtain: isRestore && random.percent(50),
     raise: random.percent(90),
+    ...(random.percent(75) && {
+      sizes: {
+        limits: { ...subtreeLimits, planZnodesMax: 1 + random.below(4) },
+        namesBytesMax: random.percent(50) ? 1 : undefined,
+      },
+      heldBytesMax: random.below(5000),
+    }),
   };
 }
 

@@ -2,7 +2,7 @@ import assert from 'node:assert/strict';
 import test from 'node:test';
 import { ConnectionLossError, openAcl, type ZooKeeper } from '@meerkat/client/browser';
 import { asZxid, Perms } from '@meerkat/protocol';
-import type { Journal } from '@meerkat/subtree';
+import { type Journal, storedPlan } from '@meerkat/subtree';
 import type { Step } from './command.ts';
 import type { Attempt, Job, Run } from './job.ts';
 import { MemoryFolder } from './memory-folder.ts';
@@ -412,7 +412,8 @@ scripted('a resume writes the hidden root of a journal without czxids', async (s
   await script.run('begin', ['request', 2]);
   const { plan, progress } = script.folder.readJournal() as Journal;
   for (const znode of plan.present.values()) Object.assign(znode, { czxid: undefined });
-  script.folder.beginJournal(plan).save({ ...progress, zxids: undefined });
+  script.folder.writePlan(0, storedPlan(plan));
+  script.folder.writeProgress(0, { ...progress, zxids: undefined });
   assert.deepEqual(await script.finish('resume'), []);
   await zk.sync();
   assert.equal((await zk.getData('/app')).text, large('/app'));

@@ -23,6 +23,9 @@ export interface Job extends CommandLine {
   readonly deleteExtra: boolean;
   readonly curtain: boolean;
   readonly raise: boolean;
+  /** With low limits, a small repair takes many plans, and sorts its changes in many runs. */
+  readonly sizes?: Pick<LiveTree, 'limits' | 'namesBytesMax'>;
+  readonly heldBytesMax?: number;
 }
 
 /** A new plan for a job, and the runs that finish it. */

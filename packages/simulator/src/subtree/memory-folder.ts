@@ -1,48 +1,49 @@
 import {
-  type EditPlan,
-  type Journal,
   type JournalFolder,
+  openJournal,
   type Progress,
-  startOfJournal,
+  type RepairJournal,
+  type StoredPlan,
 } from '@meerkat/subtree';
 
 /** A journal that outlives the processes of a command. Like a file, it holds copies. */
 export class MemoryFolder implements JournalFolder {
   /** Called before and after each change. It throws if the process is killed there. */
   onStep: () => void = () => {};
-  #saved: Pick<Journal, 'plan' | 'progress'> | null = null;
+  readonly #plans = new Map<number, StoredPlan>();
+  readonly #progresses = new Map<number, Progress>();
 
   /** The journal of an interrupted run; null when there is none. */
-  readJournal(): Journal | null {
-    return this.#saved && this.#journal(structuredClone(this.#saved));
+  readJournal(): RepairJournal | null {
+    return openJournal(this);
   }
 
-  beginJournal(plan: EditPlan): Journal {
-    const start = startOfJournal(plan);
-    this.#replace(start);
-    return this.#journal(start);
+  readPlan(position: number): StoredPlan {
+    return structuredClone(this.#plans.get(position) as StoredPlan);
+  }
+
+  /** A plan does not count without the first progress, so its file is no step. */
+  writePlan(position: number, plan: StoredPlan): void {
+    this.#plans.set(position, structuredClone(plan));
+  }
+
+  readProgress(position: number): Progress | null {
+    return structuredClone(this.#progresses.get(position) ?? null);
+  }
+
+  writeProgress(position: number, progress: Progress): void {
+    this.onStep();
+    this.#progresses.set(position, structuredClone(progress));
+    this.onStep();
   }
 
   removeJournal(): void {
-    this.#replace(null);
+    this.onStep();
+    this.#progresses.clear();
+    this.#plans.clear();
   }
 
   remove(): void {
-    this.#replace(null);
-  }
-
-  #journal({ plan, progress }: Pick<Journal, 'plan' | 'progress'>): Journal {
-    const save = (next: Progress): void => {
-      this.#replace({ plan, progress: next });
-      journal.progress = next;
-    };
-    const journal = { plan, progress, save };
-    return journal;
-  }
-
-  #replace(content: Pick<Journal, 'plan' | 'progress'> | null): void {
-    this.onStep();
-    this.#saved = structuredClone(content);
-    if (content !== null) this.onStep();
+    this.removeJournal();
   }
 }

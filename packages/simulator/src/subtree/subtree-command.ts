@@ -3,15 +3,17 @@ import type { SessionTicket, ZooKeeper } from '@meerkat/client/browser';
 import { asZxid } from '@meerkat/protocol';
 import {
   beginRun,
-  type EditPlan,
+  checkRepair,
   finishRun,
-  type Journal,
   type LiveTree,
   type PlanRun,
+  type Repair,
+  type RepairJournal,
 } from '@meerkat/subtree';
 import { Command } from './command.ts';
 import type { Attempt, Job, Run } from './job.ts';
 import type { MemoryFolder } from './memory-folder.ts';
+import { memoryScratch } from './memory-scratch.ts';
 import type { SubtreeWorld } from './subtree-world.ts';
 
 /** Runs the production code of `undo subtree` and `undo` with `--apply`, in place of the CLI. */
@@ -19,7 +21,7 @@ export class SubtreeCommand extends Command {
   readonly run: Run;
   readonly #job: Job;
   readonly #folder: MemoryFolder;
-  readonly #journal: Journal | null;
+  readonly #journal: RepairJournal | null;
 
   /** Adds a run to an attempt. A mode other than `begin` needs a journal in the folder. */
   constructor(world: SubtreeWorld, attempt: Attempt, folder: MemoryFolder, mode: Run['mode']) {
@@ -40,33 +42,38 @@ export class SubtreeCommand extends Command {
     const { run } = this;
     this.#folder.onStep = () => this.step('journal');
     const planRun: PlanRun = {
-      tree,
-      options: { apply: true, rollBack: run.mode === 'rollBack', raise: this.#job.raise },
+      tree: { ...tree, ...this.#job.sizes },
+      scratch: memoryScratch(this.#job.heldBytesMax),
+      raise: this.#job.raise,
+      listedCharactersMax: Infinity,
+      options: { apply: true, rollBack: run.mode === 'rollBack' },
       folder: this.#folder,
       id: zk.sessionId,
       beginWriting: async () => zk.session as SessionTicket,
       connect: (session) => this.connect({ session }),
       historyCommand: (path) => `meerkat history ${path}`,
       conflictLines: (conflicts) => conflicts.map(({ path, reason }) => `${path} ${reason}`),
-      show: ({ edits, schedule }) => {
-        run.parts = schedule.parts.length;
+      show: ({ edits, parts }) => {
+        run.parts = parts;
         this.isWriting = true;
         this.log(`plans ${edits.length} edits in ${run.parts} parts, in session ${run.session}`);
       },
     };
-    const { plan, zxids } = await (this.#journal === null
-      ? beginRun(planRun, await this.#plan(tree))
+    const { report, zxids } = await (this.#journal === null
+      ? beginRun(planRun, await checkRepair(planRun, await this.#plan(planRun)))
       : finishRun(planRun, this.#journal));
-    const skipped = plan.conflicts.map(({ path }) => path);
+    const skipped = report.skipped.map(({ path }) => path);
     run.result = { zxids, skipped, endZxid: this.world.history.lastZxid };
-    this.log(['ends', ...planRun.conflictLines(plan.conflicts)].join('; skipped: '));
+    this.log(
+      ['ends', ...planRun.conflictLines(report.skipped, skipped.length)].join('; skipped: '),
+    );
   }
 
-  #plan(tree: LiveTree): Promise<EditPlan> {
+  #plan({ tree, scratch }: PlanRun): Promise<Repair> {
     const job = this.#job;
     const { source, path, goodZxid, badZxid } = job;
     return job.command === 'restore'
-      ? planSubtree(source, tree, { ...job, zxid: goodZxid })
-      : planUndo(source, tree, { path, firstZxid: asZxid(goodZxid + 1), lastZxid: badZxid });
+      ? planSubtree(source, tree, scratch, { ...job, zxid: goodZxid })
+      : planUndo(source, scratch, { path, firstZxid: asZxid(goodZxid + 1), lastZxid: badZxid });
   }
 }

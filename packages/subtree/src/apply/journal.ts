@@ -1,17 +1,36 @@
 import type { SessionTicket } from '@meerkat/client/browser';
-import type { Zxid } from '@meerkat/protocol';
+import { PathMap, type Zxid } from '@meerkat/protocol';
 import { compareEdits, invertEdit } from '../plan/edit.ts';
-import type { EditPlan } from '../plan/edit-plan.ts';
+import { openedPlan, type RepairPlan, type StoredPlan } from '../plan/repair-plan.ts';
 import type { Numbers } from '../tree/live-tree.ts';
 import type { Mark } from './marks.ts';
 import type { ProgressPlace } from './progress-znode.ts';
+import type { ChangeStart } from './written.ts';
 
-/** The durable record of a plan with several parts. A run can resume or roll back at each step. */
+/** The durable record of one plan. A run can resume or roll back at each step. */
 export interface Journal {
-  readonly plan: EditPlan;
+  readonly plan: RepairPlan;
   readonly progress: Progress;
   /** Replaces `progress`, and returns when that is durable. */
   save(progress: Progress): void;
+}
+
+/**
+ * The journals of a repair with several parts. It is itself the journal of the first plan, whose
+ * progress also has what concerns all plans.
+ */
+export interface RepairJournal extends Journal {
+  readonly planCount: number;
+  readonly at: (position: number) => Journal;
+}
+
+/** The durable files of a repair, by the position of the plan. Its writes are synchronous. */
+export interface JournalFiles {
+  readPlan(position: number): StoredPlan;
+  writePlan(position: number, plan: StoredPlan): void;
+  /** Null until it is written. */
+  readProgress(position: number): Progress | null;
+  writeProgress(position: number, progress: Progress): void;
 }
 
 /** Positions in the edits of a journal. Journals of earlier releases lack the optional fields. */
@@ -21,6 +40,10 @@ export interface Progress {
   /** Number of edits that may have been written. */
   readonly sent: number;
   readonly isRollingBack: boolean;
+  /** Number of plans of the repair. Default 1. */
+  readonly planCount?: number;
+  /** The change that the runs write; after a roll-back has begun, that of the roll-back. */
+  readonly change?: (ChangeStart & { readonly message: string }) | undefined;
   /** The session of the last run. */
   readonly session?: SessionTicket | undefined;
   readonly place?: ProgressPlace | undefined;
@@ -48,13 +71,45 @@ export interface Witness {
   readonly aversion?: number;
 }
 
-/** Returns the content of a new journal. Only its edits have data. */
-export function startOfJournal(plan: EditPlan): Pick<Journal, 'plan' | 'progress'> {
-  const { edits, minimums, curtain } = plan;
-  const present = new Map(
-    [...plan.present].map(([path, znode]) => [path, { ...znode, data: undefined }]),
-  );
-  return { plan: { edits, present, minimums, curtain, conflicts: [], notes: [] }, progress: start };
+/**
+ * Writes the journals of a new repair. They count only when the last file is written.
+ *
+ * @param pause is awaited between two files, so that a session can send its pings
+ */
+export async function beginJournal(
+  files: JournalFiles,
+  plans: Iterable<StoredPlan>,
+  pause: () => Promise<unknown>,
+): Promise<RepairJournal> {
+  let planCount = 0;
+  for (const plan of plans) {
+    if (planCount > 0) await pause();
+    files.writePlan(planCount++, plan);
+  }
+  files.writeProgress(0, { ...start, planCount });
+  return openJournal(files) as RepairJournal;
+}
+
+/** Returns the journals of an interrupted repair; null when there are none. */
+export function openJournal(files: JournalFiles): RepairJournal | null {
+  if (files.readProgress(0) === null) return null;
+  const first = journalAt(files, 0);
+  return Object.assign(first, {
+    planCount: first.progress.planCount ?? 1,
+    at: (position: number) => (position === 0 ? first : journalAt(files, position)),
+  });
+}
+
+function journalAt(files: JournalFiles, position: number): Journal {
+  const journal = {
+    plan: openedPlan(files.readPlan(position)),
+    progress: files.readProgress(position) ?? start,
+    save(progress: Progress): void {
+      files.writeProgress(position, progress);
+      journal.progress = progress;
+    },
+  };
+  return journal;
 }
 
 /** Returns the inverses of the edits that may have been written, as a journal within the other. */
@@ -64,13 +119,13 @@ export function rollBackJournal(journal: Journal): Journal {
     .filter((_, position) => mayBeWritten(progress, position))
     .map(invertEdit)
     .sort(compareEdits);
-  const minimums = new Map<string, Numbers>();
+  const minimums = new PathMap<Numbers>();
   for (const { type, path } of edits) {
     const znode = plan.present.get(path);
     if (type === 'create' && znode !== undefined) minimums.set(path, { ...znode, aversion: 0 });
   }
   return {
-    plan: { ...plan, edits, minimums },
+    plan: { ...plan, edits, minimums, branches: [plan.branches[1], plan.branches[0]] },
     get progress() {
       return journal.progress.back ?? start;
     },

@@ -3,15 +3,24 @@ import { PlanError } from '../base/plan-error.ts';
 import { type Curtain, closedAcl } from '../plan/curtain.ts';
 import { type Edit, isSameAcl } from '../plan/edit.ts';
 import type { EditPlan } from '../plan/edit-plan.ts';
-import { fitEdits } from '../plan/fit-edits.ts';
+import { fitEdits, RepairFit, type Veto } from '../plan/fit-edits.ts';
+import type { RepairPlan } from '../plan/repair-plan.ts';
 import type { LiveTree, LiveZnode } from '../tree/live-tree.ts';
-import { Present } from '../tree/present.ts';
-import { type Journal, mayBeWritten, type Progress, rollBackJournal } from './journal.ts';
+import type { Present } from '../tree/present.ts';
+import {
+  type Journal,
+  mayBeWritten,
+  type Progress,
+  type RepairJournal,
+  rollBackJournal,
+} from './journal.ts';
 import { isUnwritten, possibleZxids } from './marks.ts';
 
-/** The rest of an interrupted run. Its conflicts include those that earlier runs have skipped. */
-export interface RestPlan extends EditPlan {
-  /** Save it in the journal before the first part is written. */
+/** The rest of one plan. Its conflicts include those that earlier runs have skipped. */
+export interface RestPlan extends RepairPlan {
+  /** The position of the plan in the journal. */
+  readonly position: number;
+  /** Save that of each plan before the first part is written: all share one progress znode. */
   readonly progress: Progress;
 }
 
@@ -21,15 +30,29 @@ export interface RestPlan extends EditPlan {
  *
  * @throws PlanError after a roll-back has begun
  */
-export async function planResume(tree: LiveTree, journal: Journal): Promise<RestPlan> {
-  const { plan } = journal;
-  if (journal.progress.isRollingBack)
+export async function* planResume(
+  tree: LiveTree,
+  journals: RepairJournal,
+): AsyncGenerator<RestPlan, void, undefined> {
+  if (journals.progress.isRollingBack)
     throw new PlanError('Cannot resume: a roll-back has begun. Finish it with --roll-back.');
-  const present = await Present.synced(tree);
-  const progress = await examineLastPart(journal, present);
-  const curtain = await lookBehindCurtain(present, { plan, progress }, rootWrites(plan, progress));
-  const rest = await fitRest(plan, progress, present, (edit, now) => changedSince(plan, edit, now));
-  return { ...rest, curtain: curtain !== null && fitsRoot(curtain, rest) ? curtain : null };
+  const fit = await RepairFit.synced(tree);
+  let curtain: Curtain | null = null;
+  for (let position = 0; position < journals.planCount; position++) {
+    const journal = journals.at(position);
+    const { plan } = journal;
+    const progress = await examineLastPart(journal, fit.present);
+    const isFirst = position === 0;
+    if (isFirst)
+      curtain = await lookBehindCurtain(
+        fit.present,
+        { plan, progress },
+        rootWrites(plan, progress),
+      );
+    const rest = await fitRest(plan, progress, fit, (edit, now) => changedSince(plan, edit, now));
+    if (isFirst && curtain !== null && !fitsRoot(curtain, rest)) curtain = null;
+    yield { ...rest, position, curtain };
+  }
 }
 
 /** A curtain leaves its ACL behind, so the root must have that one, or get it from an edit. */
@@ -40,11 +63,39 @@ function fitsRoot({ path, acl }: Curtain, { present, edits }: EditPlan): boolean
 }
 
 /**
- * Plans the return to the state before an interrupted run. Raised numbers stay. Its parts are
- * written with the `rollBackJournal`.
+ * Plans the return to the state before an interrupted run, from its last plan to its first. Raised
+ * numbers stay. The parts of each plan are written with its `rollBackJournal`.
  */
-export async function planRollBack(tree: LiveTree, journal: Journal): Promise<RestPlan> {
-  const present = await Present.synced(tree);
+export async function* planRollBack(
+  tree: LiveTree,
+  journals: RepairJournal,
+): AsyncGenerator<RestPlan, void, undefined> {
+  const fit = await RepairFit.synced(tree);
+  const first = await examineBothWays(journals, fit.present);
+  const progress = { ...first.settled, back: first.back };
+  const curtain = await lookBehindCurtain(
+    fit.present,
+    { plan: first.plan, progress },
+    first.writes,
+  );
+  for (let position = journals.planCount - 1; position >= 0; position--) {
+    const { plan, settled, inverse, back } =
+      position === 0 ? first : await examineBothWays(journals.at(position), fit.present);
+    const rest = await fitRest(inverse, back, fit, (edit, now) =>
+      writtenByOthers({ plan, progress: settled }, edit, now),
+    );
+    yield {
+      ...rest,
+      position,
+      curtain: curtain?.isClosed ? curtain : null,
+      progress: { ...settled, isRollingBack: true, back: rest.progress },
+    };
+  }
+}
+
+/** Finds out how far a plan is written, and how far it is taken back. */
+async function examineBothWays(journal: Journal, present: Present) {
+  const { plan } = journal;
   const { isRollingBack } = journal.progress;
   // The positions of a roll-back depend on those of the run, which therefore change no more.
   const forward = isRollingBack ? journal.progress : await examineLastPart(journal, present);
@@ -53,21 +104,8 @@ export async function planRollBack(tree: LiveTree, journal: Journal): Promise<Re
   const back = await examineLastPart(inverse, present);
   // An earlier release has recorded nothing of its roll-back.
   const backWrites = isRollingBack && !forward.back ? 1 : rootWrites(inverse.plan, back);
-  const writes = rootWrites(journal.plan, forward) * (1 + backWrites);
-  const { plan } = journal;
-  const curtain = await lookBehindCurtain(
-    present,
-    { plan, progress: { ...settled, back } },
-    writes,
-  );
-  const rest = await fitRest(inverse.plan, back, present, (edit, now) =>
-    writtenByOthers({ plan, progress: settled }, edit, now),
-  );
-  return {
-    ...rest,
-    curtain: curtain?.isClosed ? curtain : null,
-    progress: { ...settled, isRollingBack: true, back: rest.progress },
-  };
+  const writes = rootWrites(plan, forward) * (1 + backWrites);
+  return { plan, settled, inverse: inverse.plan, back, writes };
 }
 
 type Recorded = Pick<Journal, 'plan' | 'progress'>;
@@ -124,12 +162,13 @@ function settle(progress: Progress): Progress {
 
 /** Compares the edits from `written` on with the present, and records those that are left out. */
 async function fitRest(
-  plan: EditPlan,
+  plan: RepairPlan,
   progress: Progress,
-  present: Present,
-  veto: (edit: Edit, znode: LiveZnode) => string | null,
-): Promise<RestPlan> {
-  const { minimums } = plan;
+  fit: RepairFit,
+  veto: Veto,
+): Promise<Omit<RestPlan, 'position'>> {
+  const { minimums, branches, isDivided = false } = plan;
+  const { present } = fit;
   const { written, sent } = progress;
   const next = settle(progress);
   await present.read(
@@ -145,7 +184,8 @@ async function fitRest(
   const isOpen = (position: number): boolean =>
     position >= next.written && !unwritten.has(position);
   const open = plan.edits.filter((_, position) => isOpen(position));
-  const fitted = await fitEdits(open, present, veto);
+  const fitted = await fit.add(open, veto);
+  fit.keepOnly(branches[1]);
   const reasons = new Map([...doubtful.reasons, ...fitted.reasons]);
   for (const edit of doubtful.edits)
     reasons.set(edit, 'may have been written before the interruption, and changed back since');
@@ -165,6 +205,8 @@ async function fitRest(
     })),
     present: present.znodes,
     minimums,
+    branches,
+    isDivided,
     earlierEdits: plan.edits.filter((edit, at) => mayBeWritten(progress, at) && !fitting.has(edit)),
     curtain: null,
     notes: [],

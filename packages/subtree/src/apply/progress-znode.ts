@@ -17,7 +17,7 @@ import {
 import { PlanError } from '../base/plan-error.ts';
 import type { Edit } from '../plan/edit.ts';
 import { tryWrites } from '../tree/abilities.ts';
-import { type LiveTree, type LiveZnode, persistent, type Write } from '../tree/live-tree.ts';
+import { type LiveTree, persistent, type Write } from '../tree/live-tree.ts';
 import { Present } from '../tree/present.ts';
 
 /** Where a run keeps its progress znode. */
@@ -38,7 +38,7 @@ export function isProgressPath(path: string): boolean {
 export async function findProgressPlace(
   tree: LiveTree,
   id: bigint,
-  edits: readonly Edit[],
+  edits: Iterable<Edit>,
 ): Promise<ProgressPlace | undefined> {
   const name = `.meerkat-progress-${BigInt.asUintN(64, id).toString(16)}`;
   // Other users cannot write the znode of a session that has signed in. Only its path can be
@@ -47,7 +47,7 @@ export async function findProgressPlace(
     [...creatorAllAcl, { perms: Perms.read, id: anyoneIdUnsafe }],
     creatorAllAcl,
   ];
-  for (const parent of ['/zookeeper', ...lastingParents(edits)]) {
+  for (const parent of possibleParents(edits)) {
     for (const acl of [parent === '/' || parent === '/zookeeper' ? open : hidden, openAclUnsafe]) {
       const place = { path: childPath(parent, name), acl };
       if ((await tryWrites(tree, [createOf(place), deleteOf(place)])) === null) return place;
@@ -56,25 +56,30 @@ export async function findProgressPlace(
   return undefined;
 }
 
-/** Returns the znodes above all edits that no edit creates or deletes, from the top. */
-function lastingParents(edits: readonly Edit[]): string[] {
-  let parent = edits[0]?.path ?? '/';
+/** Yields `/zookeeper`, and the znodes above all edits that no edit creates or deletes. */
+function* possibleParents(edits: Iterable<Edit>): Generator<string> {
+  yield '/zookeeper';
+  let common: string | undefined;
   for (const { type, path } of edits) {
     const kept = type === 'create' || type === 'delete' ? parentOf(path) : path;
-    while (!isInSubtree(kept, parent)) parent = parentOf(parent);
+    common ??= kept;
+    while (!isInSubtree(kept, common)) common = parentOf(common);
   }
-  const parents = [parent];
-  for (; parent !== '/'; parent = parentOf(parent)) parents.unshift(parentOf(parent));
-  return parents;
+  const parents = [common ?? '/'];
+  for (let path = common ?? '/'; path !== '/'; path = parentOf(path)) parents.push(parentOf(path));
+  yield* parents.reverse();
 }
 
-/** Returns the progress znode. Creates it if it is missing. */
-export async function openProgressZnode(tree: LiveTree, place: ProgressPlace): Promise<LiveZnode> {
+/** Returns the identity and the version of the progress znode. Creates it if it is missing. */
+export async function openProgressZnode(
+  tree: LiveTree,
+  place: ProgressPlace,
+): Promise<{ path: string; czxid: number; version: number }> {
   const outcome = await tree.write([createOf(place)]);
   const present = await Present.synced({ ...tree, observer: undefined });
   await present.read([place.path]);
   const znode = present.znodes.get(place.path);
-  if (znode !== undefined) return znode;
+  if (znode !== undefined) return { path: place.path, czxid: znode.czxid, version: znode.version };
   const reason = errorName('code' in outcome ? outcome.code : ErrorCode.noNode);
   throw new PlanError(`Cannot create ${place.path}, which records the progress: ${reason}.`);
 }

@@ -1,24 +1,26 @@
-import { multiBytes, writesBytes } from '../check/parts.ts';
+import { multiBytes, type Part, writesBytes } from '../check/parts.ts';
 import { compareEdits, type Edit } from '../plan/edit.ts';
 import type { LiveTree, Write } from '../tree/live-tree.ts';
 import type { Journal, Witness } from './journal.ts';
 import { readMarks } from './marks.ts';
-import { openProgressZnode, type ProgressPlace } from './progress-znode.ts';
-import type { PartSender } from './write-parts.ts';
 
-/**
- * Returns a sender that records each part in a journal before it is sent, and after it is answered.
- *
- * @param place that of the progress znode; undefined if the session can have none
- */
-export async function recordingSender(
-  tree: LiveTree,
-  journal: Journal,
-  place: ProgressPlace | undefined,
-): Promise<PartSender> {
-  const znode = place && (await openProgressZnode(tree, place));
-  let counter = place && znode && { path: place.path, czxid: znode.czxid, version: znode.version };
-  return async (own, { lastEdit }) => {
+/** Records each part in a journal before it is sent, and after it is answered. */
+export class PartRecorder {
+  readonly #tree: LiveTree;
+  #counter: Witness | undefined;
+
+  /** @param counter the version of the progress znode; undefined if the session can have none */
+  constructor(tree: LiveTree, counter: Witness | undefined) {
+    this.#tree = tree;
+    this.#counter = counter;
+  }
+
+  async send(
+    journal: Journal,
+    own: readonly Write[],
+    { lastEdit }: Part,
+  ): ReturnType<LiveTree['write']> {
+    const [tree, counter] = [this.#tree, this.#counter];
     if (lastEdit === undefined) return tree.write(own);
     const { writes, witness } = witnessed(tree, own, counter);
     const before = journal.progress;
@@ -35,11 +37,12 @@ export async function recordingSender(
       journal.save(before);
       return outcome;
     }
-    if (counter && witness === counter) counter = { ...counter, version: counter.version + 1 };
+    if (counter?.version !== undefined && witness === counter)
+      this.#counter = { ...counter, version: counter.version + 1 };
     const zxids = before.zxids && [...before.zxids, outcome.zxid];
     journal.save({ ...before, written: end, sent, zxids });
     return outcome;
-  };
+  }
 }
 
 /** Returns the writes of a part, and the number that they change. A huge value leaves no room. */

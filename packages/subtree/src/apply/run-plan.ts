@@ -1,21 +1,22 @@
 import { type SessionTicket, ZooKeeperError } from '@meerkat/client/browser';
 import { ErrorCode, type Zxid } from '@meerkat/protocol';
-import { observePhase } from '../base/phases.ts';
+import { unpacked } from '../base/columns.ts';
 import { PlanError } from '../base/plan-error.ts';
-import { type CheckedPlan, checkPlan } from '../check/check-plan.ts';
-import type { EditConflict, EditPlan } from '../plan/edit-plan.ts';
-import { isMasked } from '../plan/readers.ts';
-import type { LiveTree } from '../tree/live-tree.ts';
-import { type Journal, rollBackJournal } from './journal.ts';
-import { planResume, planRollBack } from './plan-rest.ts';
-import { findProgressPlace, type ProgressPlace, removeProgressZnode } from './progress-znode.ts';
-import { recordingSender } from './record-parts.ts';
-import { RefusedPartError, writeParts } from './write-parts.ts';
-import { Written } from './written.ts';
+import { Shelf } from '../base/scratch.ts';
+import { type CheckedRepair, checkPlans, type RepairSettings } from '../check/check-repair.ts';
+import type { Listing, PlanReport } from '../check/repair-report.ts';
+import type { Edit } from '../plan/edit.ts';
+import type { EditConflict } from '../plan/edit-plan.ts';
+import type { StoredPlan } from '../plan/repair-plan.ts';
+import { beginJournal, type Journal, type JournalFiles, type RepairJournal } from './journal.ts';
+import { planResume, planRollBack, type RestPlan } from './plan-rest.ts';
+import { findProgressPlace } from './progress-znode.ts';
+import { RunWriter } from './run-writer.ts';
+import { RefusedPartError } from './write-parts.ts';
+import type { Written } from './written.ts';
 
 /** One run of `undo subtree` or `undo`, and its surroundings. */
-export interface PlanRun {
-  readonly tree: LiveTree;
+export interface PlanRun extends RepairSettings {
   /** Names the progress znode. */
   readonly id: bigint;
   /** Is called before the first write. Returns the session that `tree` has from then on. */
@@ -23,123 +24,142 @@ export interface PlanRun {
   readonly options: {
     readonly apply?: boolean;
     readonly rollBack?: boolean;
-    readonly raise: boolean;
     readonly message?: string | undefined;
   };
   readonly folder: JournalFolder;
   /** Returns the command that lists the changes of a znode, for advice. */
   historyCommand(path: string): string;
+  /** Returns the command that takes back what is written of a change. */
+  undoCommand?(written: Written): Promise<string | null>;
   /** Connects a second client, which resumes a session. */
   connect(session: SessionTicket): Promise<{ close(): Promise<void> }>;
-  /** Describes conflicts for an error message. */
-  conflictLines(conflicts: readonly EditConflict[]): string[];
+  /** Describes the first of so many conflicts for an error message. */
+  conflictLines(conflicts: readonly EditConflict[], count: number): string[];
   /** Receives the plan before any of it is written. */
-  show(plan: CheckedPlan): void;
+  show(report: PlanReport): void;
 }
 
 /** The durable place of the journal of one ensemble and subject. */
-export interface JournalFolder {
-  /** Writes the journal of a new run. */
-  beginJournal(plan: EditPlan): Journal;
+export interface JournalFolder extends JournalFiles {
   /** Removes the journal, and keeps the plan that was shown. */
   removeJournal(): void;
   /** Removes all files. */
   remove(): void;
 }
 
-/** The end of a run. The conflicts of its plan were skipped. */
+/** The end of a run. */
 export interface RunResult {
-  readonly plan: CheckedPlan;
-  /** The transactions that it has written. */
+  readonly report: PlanReport;
+  /** The parts that it has written. */
   readonly zxids: readonly Zxid[];
   /** Absent after a dry run. */
   readonly written?: Written;
 }
 
 /**
- * Checks and shows a new plan, and writes it with `apply`.
+ * Shows a new repair, and writes it with `apply`.
  *
  * @throws PlanError when it has conflicts or obstacles; any error after an interruption
  */
-export async function beginRun(run: PlanRun, unchecked: EditPlan): Promise<RunResult> {
+export async function beginRun(run: PlanRun, repair: CheckedRepair): Promise<RunResult> {
   const { options, folder, tree } = run;
-  refuse(
-    run.conflictLines(unchecked.conflicts),
-    `\`${run.historyCommand(unchecked.conflicts[0]?.path ?? '/')}\` shows the later changes. Undo them first, or limit the plan with --path.`,
+  const { report, conflicts, plans } = repair;
+  refuseAll(
+    run,
+    conflicts,
+    `\`${run.historyCommand(conflicts.items[0]?.path ?? '/')}\` shows the later changes. Undo them first, or limit the plan with --path.`,
   );
-  const plan = await check(run, unchecked);
-  const hasParts = plan.schedule.parts.length > 1;
-  if (hasParts) refuse(run.conflictLines(irreversibleDeletes(plan)), permissionAdvice);
-  run.show(plan);
-  if (!options.apply) return { plan, zxids: [] };
-  const place = hasParts ? await findProgressPlace(tree, run.id, plan.edits) : undefined;
-  const journal = hasParts ? folder.beginJournal(plan) : undefined;
+  refuseAll(run, repair.obstacles, obstacleAdvice(repair.obstacles.items));
+  const hasParts = report.parts > 1;
+  if (hasParts) refuseAll(run, repair.irreversible, permissionAdvice);
+  run.show(report);
+  if (!options.apply) return { report, zxids: [] };
+  const place = hasParts ? await findProgressPlace(tree, run.id, editsOf(plans)) : undefined;
+  const journal = hasParts ? await beginJournal(folder, plans, () => tree.sync()) : undefined;
   const session = await run.beginWriting();
-  journal?.save({ ...journal.progress, session, place });
-  const written = new Written('undo', options.message);
+  const record = journal && { journal, progress: { ...journal.progress, session, place } };
+  const writer = new RunWriter(tree, options.message, record);
   try {
-    await (journal
-      ? writeRecorded(tree, plan, written, journal, place)
-      : writeParts(tree, plan, written));
+    await writer.write(repair);
   } catch (error) {
-    if (error instanceof RefusedPartError && written.zxids.length === 0) {
-      if (place) await removeProgressZnode(tree, place).catch(advise(continueAdvice));
+    const { zxids, written } = writer;
+    if (error instanceof RefusedPartError && zxids.length === 0) {
+      await writer.removeProgressZnode().catch(advise(continueAdvice));
       folder.removeJournal();
       refuse([error.message], planAgainAdvice);
     }
     const single = `${written.isUnanswered ? 'Either all or nothing' : 'Nothing'} is written. ${planAgainAdvice}`;
-    advise(journal ? `${writtenText(plan, written)} ${continueAdvice}` : single)(error);
+    advise(journal ? await stopText(run, report, writer, continueAdvice) : single)(error);
   }
   folder.remove();
-  return { plan, zxids: written.zxids, written };
+  return { report, zxids: writer.zxids, written: writer.written };
 }
 
 /**
  * Resumes an interrupted run, or rolls it back. Znodes that others have changed meanwhile are kept,
  * so it can always end.
  */
-export async function finishRun(run: PlanRun, journal: Journal): Promise<RunResult> {
+export async function finishRun(run: PlanRun, journal: RepairJournal): Promise<RunResult> {
   const { options, folder, tree } = run;
   if (options.apply) await endLastSession(run, journal);
-  const rest = await (options.rollBack ? planRollBack : planResume)(tree, journal);
-  const plan = await check(run, rest);
+  const progresses = new Shelf<Pick<RestPlan, 'position' | 'progress'>>(run.scratch);
+  let first = journal.progress;
+  const repair = await checkPlans(run, async function* (observed) {
+    for await (const plan of (options.rollBack ? planRollBack : planResume)(observed, journal)) {
+      const { position, progress } = plan;
+      if (position === 0) first = progress;
+      else progresses.push({ position, progress });
+      yield plan;
+    }
+  });
+  const { report } = repair;
+  refuseAll(run, repair.obstacles, obstacleAdvice(repair.obstacles.items));
   const place =
-    journal.progress.place ?? (await findProgressPlace(tree, run.id, journal.plan.edits));
-  run.show(plan);
-  if (!options.apply) return { plan, zxids: [] };
-  journal.save({ ...rest.progress, session: await run.beginWriting(), place });
-  const written = new Written('undo', options.message);
-  const recorded = options.rollBack ? rollBackJournal(journal) : journal;
-  await writeRecorded(tree, plan, written, recorded, place).catch((error: unknown) =>
-    advise(`${writtenText(plan, written)} ${againAdvice}`)(error),
-  );
+    journal.progress.place ??
+    (await findProgressPlace(tree, run.id, editsOf(plansOf(folder, journal))));
+  run.show(report);
+  if (!options.apply) return { report, zxids: [] };
+  // A roll-back is a change of its own.
+  const isNewChange = options.rollBack && !journal.progress.isRollingBack;
+  const change = isNewChange ? undefined : first.change;
+  const progress = { ...first, change, session: await run.beginWriting(), place };
+  // The first progress is saved first, because it bars a resume after a roll-back has begun.
+  const writer = new RunWriter(tree, options.message, { journal, progress });
+  for (const { position, progress } of progresses) {
+    folder.writeProgress(position, progress);
+    await tree.sync();
+  }
+  await writer.write(repair).catch(async (error: unknown) => {
+    advise(await stopText(run, report, writer, againAdvice))(error);
+  });
   folder.remove();
-  return { plan, zxids: written.zxids, written };
+  return { report, zxids: writer.zxids, written: writer.written };
 }
 
-/** Says how far a run has come. */
-function writtenText({ schedule }: CheckedPlan, { zxids, isUnanswered }: Written): string {
-  const next = isUnanswered ? ', and perhaps the next one' : '';
-  return `This run has written ${zxids.length} of ${schedule.parts.length} parts${next}.`;
+/** Says how far a run has come, and how to go on. */
+async function stopText(
+  run: PlanRun,
+  { parts }: PlanReport,
+  { zxids, written }: RunWriter,
+  advice: string,
+): Promise<string> {
+  const next = written.isUnanswered ? ', and perhaps the next one' : '';
+  // Only the journal can find out about a part without an answer.
+  const undo = zxids.length > 0 && !written.isUnanswered && (await run.undoCommand?.(written));
+  const elsewhere = undo ? ` Without the journal, this takes them back: ${undo}` : '';
+  return `This run has written ${zxids.length} of ${parts} parts${next}. ${advice}${elsewhere}`;
 }
 
-async function writeRecorded(
-  tree: LiveTree,
-  plan: CheckedPlan,
-  written: Written,
-  journal: Journal,
-  place: ProgressPlace | undefined,
-): Promise<void> {
-  if (plan.schedule.parts.length > 0)
-    await writeParts(tree, plan, written, await recordingSender(tree, journal, place));
-  if (place) await removeProgressZnode(tree, place);
+function* editsOf(plans: Iterable<StoredPlan>): Generator<Edit> {
+  for (const { edits } of plans) yield* unpacked(edits);
 }
 
-function irreversibleDeletes({ edits }: EditPlan): EditConflict[] {
-  const reason = 'needs the permission ADMIN, to save its ACL for a roll-back';
-  return edits
-    .filter((edit) => edit.type === 'delete' && edit.content.acl.some(isMasked))
-    .map(({ path }) => ({ path, reason }));
+function* plansOf(files: JournalFiles, { planCount }: RepairJournal): Generator<StoredPlan> {
+  for (let position = 0; position < planCount; position++) yield files.readPlan(position);
+}
+
+function refuseAll(run: PlanRun, { items, count }: Listing<EditConflict>, advice: string): void {
+  refuse(run.conflictLines(items, count), advice);
 }
 
 /** @throws PlanError if there is a reason not to write a plan */
@@ -157,13 +177,6 @@ async function endLastSession(run: PlanRun, { progress }: Journal): Promise<void
     const hasEnded = error instanceof ZooKeeperError && error.code === ErrorCode.sessionExpired;
     if (!hasEnded) advise(againAdvice)(error);
   }
-}
-
-async function check(run: PlanRun, plan: EditPlan): Promise<CheckedPlan> {
-  observePhase(run.tree.observer, { name: 'Checking the plan' });
-  const checked = await checkPlan(run.tree, plan, run.options.raise);
-  refuse(run.conflictLines(checked.obstacles), obstacleAdvice(checked.obstacles));
-  return checked;
 }
 
 /** Returns the advice for the first of the obstacles of a plan. */

@@ -1,7 +1,5 @@
 /** The limits of plans. */
 export const subtreeLimits = {
-  /** Estimated memory of the present znodes of one plan. */
-  presentBytesMax: 2_147_483_648,
   /** Estimated memory of a znode in a plan, besides its path and its data. */
   znodeOverheadBytes: 500,
   /** Number of znodes at which one plan of a series ends, and their estimated memory. */

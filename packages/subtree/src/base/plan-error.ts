@@ -3,11 +3,6 @@ export class PlanError extends Error {
   override readonly name: string = 'PlanError';
 }
 
-/** A plan needs more memory than it may take. */
-export class PlanTooLargeError extends PlanError {
-  override readonly name: string = 'PlanTooLargeError';
-}
-
 /** A plan needs a znode that its session may not read. */
 export class UnreadableError extends PlanError {
   override readonly name: string = 'UnreadableError';

@@ -12,34 +12,9 @@ export interface ScheduledPlan extends EditPlan {
   readonly isExact: boolean;
 }
 
-/** A plan that the servers were asked about. */
-export interface CheckedPlan extends ScheduledPlan {
-  /** The reasons why the transactions would fail: permissions, quotas, limits, settings. */
-  readonly obstacles: readonly EditConflict[];
-  /** The znodes whose versions go back, because the user has waived the minimums. */
-  readonly lowVersions: readonly string[];
-}
-
 /** What a plan cannot check unless it `isExact`. */
 export const inexactText =
   'The leader checks only versions, as ZooKeeper does. It does not notice a znode that is replaced, or gets another ACL, just before its write.';
-
-/**
- * Divides a plan into transactions, and finds out whether the ensemble would accept them. Changes
- * no znode.
- *
- * @param raise false lets versions and counters start again
- */
-export async function checkPlan(
-  tree: LiveTree,
-  plan: EditPlan,
-  raise = true,
-): Promise<CheckedPlan> {
-  const checker = new PlanChecker(tree);
-  const scheduled = await checker.add(raise ? plan : { ...plan, minimums: new Map() });
-  const obstacles = [...scheduled.schedule.obstacles, ...(await checker.finish())];
-  return { ...scheduled, obstacles, lowVersions: raise ? [] : lowVersionsOf(plan) };
-}
 
 /** Divides a plan into transactions. */
 export async function schedulePlan(tree: LiveTree, plan: EditPlan): Promise<ScheduledPlan> {
@@ -84,12 +59,3 @@ export class PlanChecker {
 
 /** A plan that only creates znodes, or deletes them whatever they hold, needs no abilities. */
 const needless: Abilities = { isExact: true, raises: 'none' };
-
-function lowVersionsOf({ edits, minimums, present }: EditPlan): string[] {
-  return edits
-    .filter(({ type, path }) => {
-      const version = type === 'create' ? 0 : (present.get(path)?.version ?? 0) + 1;
-      return (type === 'create' || type === 'set') && version < (minimums.get(path)?.version ?? 0);
-    })
-    .map(({ path }) => path);
-}

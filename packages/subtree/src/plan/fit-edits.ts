@@ -1,6 +1,6 @@
 import { PathMap, PathSet, parentOf, type Zxid } from '@meerkat/protocol';
-import type { LiveZnode } from '../tree/live-tree.ts';
-import type { Present } from '../tree/present.ts';
+import type { LiveZnode, ReadableTree } from '../tree/live-tree.ts';
+import { Present } from '../tree/present.ts';
 import {
   compareEdits,
   type Edit,
@@ -11,26 +11,77 @@ import {
 } from './edit.ts';
 import { type EditPlan, exposure } from './edit-plan.ts';
 
-/**
- * Compares edits with the present: drops those that are done, and separates the conflicts.
- *
- * @param veto returns a further reason against the edit of an existing znode
- */
+/** Returns a further reason against the edit of an existing znode. */
+export type Veto = (edit: Edit, znode: LiveZnode) => string | null;
+
+/** The edits that fit the present, and the reasons against the others. */
+export interface Fitted extends Pick<EditPlan, 'edits' | 'conflicts' | 'present'> {
+  readonly reasons: ReadonlyMap<Edit, string>;
+}
+
+/** Fits the edits of a repair piece by piece, each after those that have fitted before. */
+export class RepairFit {
+  #present: Present;
+  #planned: Planned = nothingPlanned();
+
+  private constructor(present: Present) {
+    this.#present = present;
+  }
+
+  /** Its reads show all writes that were committed before. */
+  static async synced(tree: ReadableTree): Promise<RepairFit> {
+    return new RepairFit(await Present.synced(tree));
+  }
+
+  /** The znodes of the next piece, as they are read. */
+  get present(): Present {
+    return this.#present;
+  }
+
+  /** See `fitEdits`. */
+  add(wanted: readonly Edit[], veto?: Veto): Promise<Fitted> {
+    return fitEdits(wanted, this.#present, veto, this.#planned);
+  }
+
+  /** Forgets all znodes but those that later pieces have in common with the earlier ones. */
+  keepOnly(branch: readonly string[]): void {
+    const only = <Value>(map: PathMap<Value>): PathMap<Value> =>
+      new PathMap(
+        branch.filter((path) => map.has(path)).map((path) => [path, map.get(path) as Value]),
+      );
+    const { childCounts, edited } = this.#planned;
+    this.#planned = { childCounts: only(childCounts), edited: only(edited) };
+    this.#present = this.#present.only(branch);
+  }
+}
+
+/** What the edits so far make of the znodes. */
+interface Planned {
+  /** Has the znodes that may have children. */
+  readonly childCounts: PathMap<number>;
+  /** The znodes with another value or ACL. */
+  readonly edited: PathMap<LiveZnode>;
+}
+
+function nothingPlanned(): Planned {
+  return { childCounts: new PathMap(), edited: new PathMap() };
+}
+
+/** Compares edits with the present: drops those that are done, and separates the conflicts. */
 export async function fitEdits(
   wanted: readonly Edit[],
   present: Present,
-  veto: (edit: Edit, znode: LiveZnode) => string | null = () => null,
-): Promise<Pick<EditPlan, 'edits' | 'conflicts' | 'present'> & { reasons: Map<Edit, string> }> {
+  veto: Veto = () => null,
+  { childCounts, edited }: Planned = nothingPlanned(),
+): Promise<Fitted> {
   await present.read(
     wanted.flatMap((edit) => ('content' in edit ? [edit.path, parentOf(edit.path)] : [edit.path])),
   );
   const { znodes } = present;
-  const childCounts = new PathMap<number>();
   for (const [path, znode] of znodes)
-    if (!znode.isEphemeral) childCounts.set(path, znode.childCount);
+    if (!znode.isEphemeral && !childCounts.has(path)) childCounts.set(path, znode.childCount);
   const fitting: Edit[] = [];
   const reasons = new Map<Edit, string>();
-  const edited = new PathMap<LiveZnode>();
   for (const edit of wanted.toSorted(compareEdits)) {
     const live = znodes.get(edit.path);
     const znode = edited.get(edit.path) ?? live;
@@ -52,7 +103,7 @@ export async function fitEdits(
   const conflicts = [...reasons]
     .filter(([edit]) => !isTemporaryAcl(edit))
     .map(([{ path }, reason]) => ({ path, reason }));
-  return { edits: withoutHalfEdits(fitting, reasons), conflicts, reasons, present: znodes };
+  return { edits: withoutHalfEdits(fitting, reasons, edited), conflicts, reasons, present: znodes };
 }
 
 /** Returns the end of a reason if the edit would have replaced a temporary ACL; else ''. */
@@ -65,11 +116,15 @@ function temporaryAclText(edit: Edit, live: LiveZnode | undefined): string {
 }
 
 /** Leaves the znodes alone that would keep a temporary ACL, and adds their edits to `reasons`. */
-function withoutHalfEdits(edits: Edit[], reasons: Map<Edit, string>): Edit[] {
+function withoutHalfEdits(
+  edits: Edit[],
+  reasons: Map<Edit, string>,
+  edited: Planned['edited'],
+): Edit[] {
   const temporary = new PathSet(edits.filter(isTemporaryAcl).map(({ path }) => path));
   const stopped = new PathMap<string>();
-  for (const [{ type, path }, reason] of reasons)
-    if (type === 'setAcl' && temporary.has(path)) stopped.set(path, reason);
+  for (const [{ path }, reason] of reasons) if (temporary.has(path)) stopped.set(path, reason);
+  for (const path of stopped.keys()) edited.delete(path);
   return edits.filter((edit) => {
     const reason = stopped.get(edit.path);
     if (reason !== undefined) reasons.set(edit, reason);
@@ -102,11 +157,7 @@ function stateConflict(edit: Edit, znode: LiveZnode | undefined): string | null 
     : 'has another ACL now';
 }
 
-/**
- * Applies an edit to the numbers of children, or returns why it is impossible.
- *
- * @param childCounts has the znodes that may have children
- */
+/** Applies an edit to the numbers of children, or returns why it is impossible. */
 function updateChildCounts({ type, path }: Edit, childCounts: PathMap<number>): string | null {
   if (type !== 'create' && type !== 'delete') return null;
   const siblings = childCounts.get(parentOf(path));

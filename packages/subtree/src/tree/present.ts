@@ -2,15 +2,14 @@ import { walkLimits } from '@meerkat/client/walk';
 import { PathMap, PathSet, parentOf } from '@meerkat/protocol';
 import { subtreeLimits } from '../base/limits.ts';
 import { observePhase } from '../base/phases.ts';
-import { PlanTooLargeError, UnreadableError } from '../base/plan-error.ts';
+import { UnreadableError } from '../base/plan-error.ts';
 import { type LiveZnode, type ReadableTree, walkLiveTree } from './live-tree.ts';
 
-/** The znodes that were read from a running ensemble, up to a limit of memory. */
+/** The znodes that were read from a running ensemble. */
 export class Present {
   readonly znodes: PathMap<LiveZnode> = new PathMap();
   readonly #missing = new PathSet();
   readonly #tree: ReadableTree;
-  #bytes = 0;
 
   /** Its reads may miss recent writes of other members; see `synced`. */
   constructor(tree: ReadableTree) {
@@ -21,6 +20,17 @@ export class Present {
   static async synced(tree: ReadableTree): Promise<Present> {
     await tree.sync();
     return new Present(tree);
+  }
+
+  /** Returns a set that knows only some of the paths. */
+  only(paths: Iterable<string>): Present {
+    const present = new Present(this.#tree);
+    for (const path of paths) {
+      const znode = this.znodes.get(path);
+      if (znode !== undefined) present.znodes.set(path, znode);
+      else if (this.#missing.has(path)) present.#missing.add(path);
+    }
+    return present;
   }
 
   /** Adds the znodes at these paths that exist. @throws UnreadableError without READ and ADMIN */
@@ -46,7 +56,7 @@ export class Present {
       const znodes = batch.length > 0 ? await this.#tree.read(batch, withData) : [];
       for (const [index, znode] of znodes.entries()) {
         const path = batch[index] as string;
-        if (typeof znode === 'object') this.#add(path, znode);
+        if (typeof znode === 'object') this.znodes.set(path, znode);
         else (znode === 'missing' ? this.#missing : unreadable).add(path);
       }
       batch = batch.slice(znodes.length);
@@ -62,7 +72,7 @@ export class Present {
     for await (const visits of walkLiveTree(this.#tree, root, true)) {
       for (const { path, znode } of visits) {
         if (znode === 'unreadable') throw new UnreadableError(path);
-        this.#add(path, znode);
+        this.znodes.set(path, znode);
         paths.push(path);
       }
       advance(visits.length);
@@ -73,15 +83,6 @@ export class Present {
   #beginPhase(total?: number): (count: number) => void {
     const phase = { name: 'Reading the ensemble', unit: 'znode', total, isLoading: true };
     return observePhase(this.#tree.observer, phase);
-  }
-
-  #add(path: string, znode: LiveZnode): void {
-    this.znodes.set(path, znode);
-    this.#bytes += memoryOf(path, znode.data);
-    if (this.#bytes <= subtreeLimits.presentBytesMax) return;
-    throw new PlanTooLargeError(
-      `The present znodes need too much memory at ${path}. Choose a smaller subtree.`,
-    );
   }
 }
 

@@ -5,6 +5,7 @@ import {
   existsSync,
   lstatSync,
   mkdirSync,
+  readdirSync,
   readFileSync,
   rmSync,
 } from 'node:fs';
@@ -12,24 +13,20 @@ import { homedir, tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { deserialize, serialize } from 'node:v8';
 import { ArchiveError } from '@meerkat/archive';
+import { ScratchFile } from '@meerkat/archive/scratch-file';
 import { DataDirectoryLock, DirectoryLockedError, NodeDisk } from '@meerkat/server/offline';
 import {
   type EditPlan,
-  type Journal,
   type JournalFolder,
+  openJournal,
   type Progress,
-  startOfJournal,
+  type RepairJournal,
+  type StoredPlan,
+  storedPlan,
 } from '@meerkat/subtree';
 import { requireOwnDirectory } from '../../machine/file-owner.ts';
 import type { ShownPlan } from './shown-plan.ts';
 import type { WritingOptions } from './subtree-options.ts';
-
-interface Files {
-  shown: ShownPlan;
-  plan: EditPlan;
-  /** Written after `plan`, and removed before it. */
-  progress: Progress;
-}
 
 /**
  * The files that connect the runs of a command for one ensemble and subject: the plan that was
@@ -66,7 +63,7 @@ export class PlanFolder implements JournalFolder {
 
   /** The plan that was shown last; null when there is none. */
   readShown(): ShownPlan | null {
-    return this.#read('shown');
+    return this.#read('shown') as ShownPlan | null;
   }
 
   /** Replaces the plan that was shown. */
@@ -75,25 +72,49 @@ export class PlanFolder implements JournalFolder {
   }
 
   /** The journal of an interrupted run; null when there is none. */
-  readJournal(): Journal | null {
-    const progress = this.#read('progress');
-    if (progress === null) return null;
-    const plan = this.#read('plan');
+  readJournal(): RepairJournal | null {
+    return openJournal(this);
+  }
+
+  readPlan(position: number): StoredPlan {
+    const plan = this.#read(numbered('plan', position));
     if (plan === null) throw this.#damaged();
-    return this.#journal(plan, progress);
+    // A journal of the first format has one plan, which is not packed.
+    const isPacked = Object.hasOwn(plan as object, 'branches');
+    return isPacked
+      ? (plan as StoredPlan)
+      : storedPlan({ ...(plan as EditPlan), branches: [[], []] });
   }
 
-  /** Writes the journal of a new run. */
-  beginJournal(whole: EditPlan): Journal {
-    const { plan, progress } = startOfJournal(whole);
-    this.#write('plan', plan);
-    this.#write('progress', progress);
-    return this.#journal(plan, progress);
+  writePlan(position: number, plan: StoredPlan): void {
+    // A run that was killed while it removed its journal has left some files.
+    if (position === 0) this.removeJournal();
+    this.#write(numbered('plan', position), plan);
   }
 
-  /** Removes the journal, and keeps the plan that was shown. */
+  readProgress(position: number): Progress | null {
+    return this.#read(numbered('progress', position)) as Progress | null;
+  }
+
+  writeProgress(position: number, progress: Progress): void {
+    this.#write(numbered('progress', position), progress);
+  }
+
+  /** Returns a scratch on the disk of this folder. */
+  openScratch(): ScratchFile {
+    const folder = (): string => {
+      this.#create();
+      return this.path;
+    };
+    return new ScratchFile(folder, 'Free some space, or pass --journal with another folder.');
+  }
+
+  /** Removes the journal, and keeps the plan that was shown. Its first progress makes it count. */
   removeJournal(): void {
-    for (const name of ['progress', 'plan']) rmSync(join(this.path, name), { force: true });
+    rmSync(join(this.path, 'progress'), { force: true });
+    const files = existsSync(this.path) ? readdirSync(this.path, { withFileTypes: true }) : [];
+    for (const file of files)
+      if (file.isFile() && /^(plan|progress)\b/.test(file.name)) rmSync(join(this.path, file.name));
   }
 
   /** Removes all files. */
@@ -102,25 +123,17 @@ export class PlanFolder implements JournalFolder {
     rmSync(this.path, { recursive: true, force: true });
   }
 
-  #journal(plan: EditPlan, progress: Progress): Journal {
-    const save = (next: Progress) => {
-      this.#write('progress', next);
-      journal.progress = next;
-    };
-    const journal = { plan, progress, save };
-    return journal;
-  }
-
-  #read<Name extends keyof Files>(name: Name): Files[Name] | null {
+  #read(name: string): unknown {
     if (!existsSync(join(this.path, name))) return null;
     const bytes = readFileSync(join(this.path, name));
     const body = bytes.subarray(checksumBytes);
-    if (!checksum(format, name, body).equals(bytes.subarray(0, checksumBytes)))
+    const stored = bytes.subarray(0, checksumBytes);
+    if (!readFormats.some((each) => checksum(each, name, body).equals(stored)))
       throw this.#damaged();
-    return deserialize(body) as Files[Name];
+    return deserialize(body);
   }
 
-  #write<Name extends keyof Files>(name: Name, value: Files[Name]): void {
+  #write(name: string, value: ShownPlan | StoredPlan | Progress): void {
     const body = serialize(value);
     try {
       this.#create();
@@ -146,6 +159,10 @@ export class PlanFolder implements JournalFolder {
   }
 }
 
+function numbered(name: string, position: number): string {
+  return position === 0 ? name : `${name}-${position}`;
+}
+
 function unwritable(error: unknown): ArchiveError {
   return new ArchiveError(
     `Cannot save the plan: ${(error as Error).message}. Pass --journal with a writable folder.`,
@@ -156,8 +173,9 @@ function checksum(...parts: (string | Uint8Array)[]): Buffer {
   return parts.reduce((hash, part) => hash.update(part), createHash('sha256')).digest();
 }
 
-/** Part of each checksum. Change it with the types in `Files`, except for new optional fields. */
-const format = 'meerkat plan 1';
+/** Part of each checksum. Change it with the stored types, except for new optional fields. */
+const format = 'meerkat plan 2';
+const readFormats = [format, 'meerkat plan 1'];
 const checksumBytes = 32;
 
 /**

@@ -8,6 +8,7 @@ import {
   type KeyChange,
   type PlanNote,
   type PlanReport,
+  type ReportTotal,
 } from '@meerkat/subtree';
 import { applyAdvice, changeFields, closingLine } from '../../base/change.ts';
 import { cliLimits } from '../../base/limits.ts';
@@ -51,7 +52,7 @@ export function printPlan(plan: PlanReport, options: WritingOptions, past: Plann
       ),
     ),
     ...noteLines(plan),
-    ...conflictLines(plan.skipped).map((line) => `skipped: ${line}`),
+    ...conflictLines(plan.skipped, totalOf(plan, 'skipped')).map((line) => `skipped: ${line}`),
     sizeLine(plan, options.server),
   ];
   for (const line of lines) printLine(`       ${line}`);
@@ -74,18 +75,18 @@ export function printResult(
 ): void {
   if (json) return printJson({ written: zxids.map(formatZxid), undo, changed: true });
   const done = Object.entries(verbs).flatMap(([type, [, verb]]) =>
-    ifAny(
-      { length: plan.counts[type as Edit['type']] },
-      (count) => `${verb} ${counted(count, 'znode')}`,
-    ),
+    ifAny(plan.counts[type as Edit['type']], (count) => `${verb} ${counted(count, 'znode')}`),
   );
   const hint = undo === null || done.length === 0 ? '' : ` To take it back: ${undo}`;
   printLine(`${done.join(', ') || 'written'} at ${rangeOf(zxids)}.${hint}`);
 }
 
 /** Returns a line for each of the first conflicts. */
-export function conflictLines(conflicts: readonly EditConflict[]): string[] {
-  return listed(conflicts.map(({ path, reason }) => `${path} ${reason}`));
+export function conflictLines(conflicts: readonly EditConflict[], count?: number): string[] {
+  return listed(
+    conflicts.map(({ path, reason }) => `${path} ${reason}`),
+    count,
+  );
 }
 
 /** Returns the first lines, and the number of the others. @param count includes unknown lines */
@@ -99,13 +100,16 @@ export function listed(lines: readonly string[], count: number = lines.length): 
 function summary(plan: PlanReport): string {
   return [
     `create ${plan.counts.create}, change ${plan.counts.set}`,
-    ...ifAny({ length: plan.counts.delete }, (count) => `delete ${count}`),
-    ...ifAny({ length: plan.counts.setAcl }, (count) => `set ${counted(count, 'ACL')}`),
+    ...ifAny(plan.counts.delete, (count) => `delete ${count}`),
+    ...ifAny(plan.counts.setAcl, (count) => `set ${counted(count, 'ACL')}`),
     ...ifAny(
-      notesOf(plan, 'ephemeral'),
+      totalOf(plan, 'ephemeral'),
       (count) => `leave out ${counted(count, 'ephemeral')} (their owners make them again)`,
     ),
-    ...ifAny(plan.raisedCounters, (count) => `raise ${counted(count, 'sequence counter')}`),
+    ...ifAny(
+      totalOf(plan, 'raisedCounters'),
+      (count) => `raise ${counted(count, 'sequence counter')}`,
+    ),
   ].join(', ');
 }
 
@@ -118,20 +122,22 @@ function noteLines(plan: PlanReport): string[] {
       : [],
   );
   return [
-    ...listed(merges),
+    ...listed(merges, totalOf(plan, 'merged')),
     ...listed(
       notesOf(plan, 'extra').map(({ path }) => `keep ${path}, which is newer (see --delete-extra)`),
+      totalOf(plan, 'extra'),
     ),
     ...listed(
       notesOf(plan, 'otherAcl').map(({ path }) => `keep the newer ACL of ${path} (see --acl)`),
+      totalOf(plan, 'otherAcl'),
     ),
     ...ifAny(
-      notesOf(plan, 'unseenDeletion'),
+      totalOf(plan, 'unseenDeletion'),
       (count) =>
         `the source shows no deletion of ${counted(count, 'znode')}, so it may lack the last versions and sequence numbers`,
     ),
     ...ifAny(
-      plan.lowVersions,
+      totalOf(plan, 'lowVersions'),
       (count) => `${counted(count, 'version')} will be lower than before, because of --no-raise`,
     ),
   ];
@@ -176,8 +182,14 @@ function notesOf({ notes }: PlanReport, type: PlanNote['type']): PlanNote[] {
   return notes.filter((note) => note.type === type);
 }
 
-function ifAny(items: { readonly length: number }, text: (count: number) => string): string[] {
-  return items.length === 0 ? [] : [text(items.length)];
+/** Returns the number of all items of a kind, of which a report may list only the first. */
+function totalOf(plan: PlanReport, kind: ReportTotal): number {
+  const isList = kind === 'skipped' || kind === 'raisedCounters' || kind === 'lowVersions';
+  return plan.totals?.[kind] ?? (isList ? plan[kind] : notesOf(plan, kind)).length;
+}
+
+function ifAny(count: number, text: (count: number) => string): string[] {
+  return count === 0 ? [] : [text(count)];
 }
 
 function rangeOf(zxids: readonly Zxid[]): string {

@@ -1,4 +1,5 @@
 import type { SessionTicket, ZooKeeper } from '@meerkat/client';
+import { asZxid } from '@meerkat/protocol';
 import { clientLiveTree, type LiveTree, type PhaseObserver } from '@meerkat/subtree';
 
 /**
@@ -22,6 +23,7 @@ export class PlanSession {
     this.#own = this.#treeOf(client);
     this.tree = {
       ...this.#own,
+      lastZxid: () => asZxid(Number(this.#client.lastZxid)),
       sync: async () => (await this.#current()).sync(),
       read: async (paths, withData) => (await this.#current()).read(paths, withData),
       children: async (path, after) => (await this.#current()).children(path, after),

@@ -1,19 +1,23 @@
 import { ArchiveError, beginPhase, observePhases } from '@meerkat/archive';
 import { ConnectionLossError, connect, type ZooKeeper } from '@meerkat/client';
 import type { Zxid } from '@meerkat/protocol';
+import { lowerHeapGrowth } from '@meerkat/server/offline';
 import {
   beginRun,
-  type CheckedPlan,
+  checkRepair,
   continueAdvice,
-  type EditPlan,
   finishRun,
   type LiveTree,
   type PhaseObserver,
+  type PlanReport,
   type PlanRun,
   planAgainAdvice,
+  type Repair,
+  type RepairJournal,
   type RunResult,
   refuse,
-  reportOf,
+  type Scratch,
+  type Written,
 } from '@meerkat/subtree';
 import { NoAnswerError } from '../../base/exit-codes.ts';
 import { cliLimits } from '../../base/limits.ts';
@@ -24,16 +28,16 @@ import { historyCommand } from '../store-commands.ts';
 import { PlanFolder } from './plan-folder.ts';
 import { conflictLines, listed, type PlannedPast, printPlan, printResult } from './plan-output.ts';
 import { PlanSession } from './plan-session.ts';
-import { changedPaths, shownPlanOf, shownTarget } from './shown-plan.ts';
+import { PlanHashes, shownTarget } from './shown-plan.ts';
 import type { WritingOptions } from './subtree-options.ts';
 import { undoHint } from './undo-hint.ts';
 
-/** Makes the plan of a command. `shownZxid` is the target of the plan that `--apply` refers to. */
+/** Makes the repair of a command. `shownZxid` is the target that `--apply` refers to. */
 export type Planner = (
-  tree: LiveTree,
+  run: { readonly tree: LiveTree; readonly scratch: Scratch },
   client: ZooKeeper,
   shownZxid: Zxid | undefined,
-) => Promise<PlannedPast & { plan: EditPlan }>;
+) => Promise<{ repair: Repair; pastOf: (report: PlanReport) => Promise<PlannedPast> }>;
 
 /**
  * Shows a plan, and writes it with `--apply`.
@@ -49,6 +53,7 @@ export async function runPlan(
   refuseChroot(options.server);
   const observer = secondTreeProgress();
   observePhases(observer);
+  lowerHeapGrowth();
   const folder = new PlanFolder(options, subject);
   const lock = options.apply ? await folder.lock() : null;
   try {
@@ -74,17 +79,7 @@ async function runInFolder(
   observer: PhaseObserver,
 ): Promise<number> {
   const { server, maxBuffer } = options;
-  const journal = folder.readJournal();
-  if (journal === null && (options.resume || options.rollBack)) {
-    throw new ArchiveError(
-      `There is no interrupted run for ${subject} on ${server}. Use the machine, user, --server and --journal of that run.`,
-    );
-  }
-  if (journal !== null && !options.resume && !options.rollBack) {
-    throw new ArchiveError(
-      `A run for ${subject} is not finished. ${continueAdvice} To abandon it, delete ${folder.path}.`,
-    );
-  }
+  const journal = requireJournal(folder, options, subject);
   const connectOptions = {
     ...new Target(options, { javaFlags: [] }).clientOptions(),
     requestBytesMax: maxBuffer,
@@ -106,10 +101,18 @@ async function runInFolder(
     observer(phase, done);
   });
   try {
+    using scratch = folder.openScratch();
+    const undoCommand = async (written: Written): Promise<string | null> => {
+      const change = await written.changeId(session.client);
+      return change && undoHint(change, options);
+    };
     const run: Run = {
       options,
       folder,
       tree: session.tree,
+      scratch,
+      raise: options.raise,
+      listedCharactersMax: options.json ? Infinity : cliLimits.listedCharactersMax,
       id: session.client.sessionId,
       beginWriting() {
         // Ctrl-C now stops between two parts, and a second one ends the process.
@@ -118,22 +121,40 @@ async function runInFolder(
       },
       connect: (ticket) => connect(server, { ...connectOptions, session: ticket }),
       historyCommand: (path) => historyCommand(path, options),
+      undoCommand,
       conflictLines,
-      show: (plan) => printPlan(reportOf(plan), options),
+      show: (report) => printPlan(report, options),
     };
-    const { plan, zxids, written } = await (journal === null
+    const { report, zxids, written } = await (journal === null
       ? begin(run, session.client, planner)
       : finishRun(run, journal));
-    if (zxids.length > 0) {
-      const change = await written?.changeId(session.client);
-      const undo = change && journal === null ? await undoHint(change, options) : null;
-      printResult(reportOf(plan), zxids, options, undo);
-    }
-    return options.apply && plan.conflicts.length > 0 ? 1 : 0;
+    if (written !== undefined && zxids.length > 0)
+      printResult(report, zxids, options, await undoCommand(written));
+    return options.apply && report.skipped.length > 0 ? 1 : 0;
   } finally {
     process.off('SIGINT', interrupt);
     await session.client.close();
   }
+}
+
+/** Returns the journal that the options ask for. @throws ArchiveError if the folder disagrees */
+function requireJournal(
+  folder: PlanFolder,
+  { server, resume, rollBack }: WritingOptions,
+  subject: string,
+): RepairJournal | null {
+  const journal = folder.readJournal();
+  if (journal === null && (resume || rollBack)) {
+    throw new ArchiveError(
+      `There is no interrupted run for ${subject} on ${server}. Use the machine, user, --server and --journal of that run.`,
+    );
+  }
+  if (journal !== null && !resume && !rollBack) {
+    throw new ArchiveError(
+      `A run for ${subject} is not finished. ${continueAdvice} To abandon it, delete ${folder.path}.`,
+    );
+  }
+  return journal;
 }
 
 interface Run extends PlanRun {
@@ -143,19 +164,20 @@ interface Run extends PlanRun {
 
 /** Runs a new plan, unless it differs from the one that was shown. */
 async function begin(run: Run, client: ZooKeeper, planner: Planner): Promise<RunResult> {
-  const { options, folder, tree } = run;
+  const { options, folder } = run;
   const shown = options.apply ? folder.readShown() : null;
-  const { plan, ...past } = await planner(tree, client, shownTarget(shown));
-  if (shown !== null) {
+  const { repair, pastOf } = await planner(run, client, shownTarget(shown));
+  const hashes = shown === null && options.apply ? null : new PlanHashes(shown);
+  const checked = await checkRepair({ ...run, onPlan: (plan) => hashes?.add(plan) }, repair);
+  if (shown !== null && hashes !== null) {
     const time = timeText(shown.timeMs);
-    refuse(
-      listed(changedPaths(shown, plan).map((path) => `${path} differs from the plan of ${time}`)),
-      planAgainAdvice,
-    );
+    const lines = hashes.differences().map((name) => `${name} differs from the plan of ${time}`);
+    refuse(listed(lines), planAgainAdvice);
   }
-  const show = (checked: CheckedPlan): void => {
-    if (!options.apply) folder.saveShown(shownPlanOf(checked, past.target?.zxid));
-    printPlan(reportOf(checked), options, past);
+  const past = await pastOf(checked.report);
+  const show = (report: PlanReport): void => {
+    if (!options.apply && hashes !== null) folder.saveShown(hashes.shownPlan(past.target?.zxid));
+    printPlan(report, options, past);
   };
-  return beginRun({ ...run, show }, plan);
+  return beginRun({ ...run, show }, checked);
 }

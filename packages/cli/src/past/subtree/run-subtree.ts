@@ -36,14 +36,14 @@ export async function undoSubtree(given: RestoreSubtreeOptions): Promise<number>
   const ensemble = await findEnsemble(given);
   const options = withServer(given, ensemble);
   const { path } = options;
-  return runPlan(options, path, async (tree, client, shownZxid) => {
+  return runPlan(options, path, async ({ tree, scratch }, client, shownZxid) => {
     const source = await openWritingSource(options, ensemble, client, path);
     const target = await resolvePoint(
       source,
       shownZxid === undefined ? pointOf(options) : { kind: 'zxid', zxid: shownZxid },
     );
     const { zxid } = target;
-    const plan = await planSubtree(source, tree, { ...options, path, zxid }).catch(
+    const repair = await planSubtree(source, tree, scratch, { ...options, path, zxid }).catch(
       (error: unknown) => {
         if (error instanceof AbsentSubtreeError)
           error.message += ` Find its deletion with: ${historyCommand(path, options)}`;
@@ -51,7 +51,7 @@ export async function undoSubtree(given: RestoreSubtreeOptions): Promise<number>
       },
     );
     const split = await findSplitDeletion(source, path, zxid);
-    return { plan, target, splitDeletion: split && splitOf(split) };
+    return { repair, pastOf: async () => ({ target, splitDeletion: split && splitOf(split) }) };
   });
 }
 
@@ -59,7 +59,7 @@ export async function undoSubtree(given: RestoreSubtreeOptions): Promise<number>
 export async function undo(subject: UndoSubject, given: UndoOptions): Promise<number> {
   const ensemble = await findEnsemble(given);
   const options = withServer(given, ensemble);
-  return runPlan(options, subjectText(subject), async (tree, client) => {
+  return runPlan(options, subjectText(subject), async ({ scratch }, client) => {
     const root = typeof subject === 'string' ? subject : (options.path ?? '/');
     const source = await openWritingSource(options, ensemble, client, root);
     const request =
@@ -73,12 +73,14 @@ export async function undo(subject: UndoSubject, given: UndoOptions): Promise<nu
       if (earlier !== null) throw repeatedUndo(subject, request.lastZxid, earlier);
       if (!options.json) printLine(`undo:  ${formatChangeId(request)} in ${subject}`);
     }
-    const plan = await planUndo(source, tree, request);
-    const split = plan.edits.some(({ type }) => type === 'create')
-      ? await splitByUndo(source, request)
-      : null;
     const undone = { ...request, subject, place: given };
-    return { plan, splitDeletion: split && splitOf(split), undone };
+    return {
+      repair: await planUndo(source, scratch, request),
+      async pastOf(report) {
+        const split = report.counts.create > 0 ? await splitByUndo(source, request) : null;
+        return { splitDeletion: split && splitOf(split), undone };
+      },
+    };
   });
 }
 

@@ -1,5 +1,5 @@
 import { createHash } from 'node:crypto';
-import type { Zxid } from '@meerkat/protocol';
+import { PathMap, PathSet, type Zxid } from '@meerkat/protocol';
 import type { Content, Edit, EditPlan } from '@meerkat/subtree';
 import { cliLimits } from '../../base/limits.ts';
 
@@ -10,13 +10,10 @@ export interface ShownPlan {
   readonly words: string;
   /** The target of a restore. */
   readonly zxid: Zxid | undefined;
-  /** For each edited znode, a hash of its edits and of its last change. */
+  /** For each of the first edited znodes, a hash of its edits and of its last change. */
   readonly hashes: ReadonlyMap<string, string>;
-}
-
-/** Describes a plan of this process. */
-export function shownPlanOf(plan: EditPlan, zxid: Zxid | undefined): ShownPlan {
-  return { timeMs: Date.now(), words: commandWords(), zxid, hashes: hashesOf(plan) };
+  /** The sum of the hashes of all further edits. Absent if there are none. */
+  readonly rest?: bigint | undefined;
 }
 
 /** Returns the target of a recent plan of the same command, so that `--at -1h` does not move. */
@@ -26,28 +23,54 @@ export function shownTarget(shown: ShownPlan | null): Zxid | undefined {
   return isSame ? shown.zxid : undefined;
 }
 
-/** Returns the znodes in which a plan differs from the one that was shown. */
-export function changedPaths(shown: ShownPlan, plan: EditPlan): string[] {
-  const hashes = hashesOf(plan);
-  const paths = new Set([...shown.hashes.keys(), ...hashes.keys()]);
-  return [...paths].filter((path) => shown.hashes.get(path) !== hashes.get(path));
-}
+/** Sums up the plans of a repair: to show them, or to compare them with those that were shown. */
+export class PlanHashes {
+  readonly #shown: ShownPlan | null;
+  readonly #shownHashes: PathMap<string>;
+  readonly #hashes = new PathMap<string>();
+  #charactersLeft: number = cliLimits.listedCharactersMax;
+  #rest: bigint | undefined;
 
-function hashesOf({ edits, present }: EditPlan): Map<string, string> {
-  const hashes = new Map<string, string>();
-  for (const edit of edits) {
-    const { mzxid, aversion } = present.get(edit.path) ?? {};
-    const { data, ...rest } = resultOf(edit);
-    const facts = JSON.stringify([hashes.get(edit.path), edit.type, mzxid, aversion, rest]);
-    hashes.set(
-      edit.path,
-      createHash('sha256')
-        .update(facts)
-        .update(data ?? '')
-        .digest('base64'),
-    );
+  constructor(shown: ShownPlan | null) {
+    this.#shown = shown;
+    this.#shownHashes = new PathMap(shown?.hashes);
   }
-  return hashes;
+
+  add({ edits, present }: EditPlan): void {
+    for (const edit of edits) {
+      const { path, type } = edit;
+      const { mzxid, aversion } = present.get(path) ?? {};
+      const { data, ...rest } = resultOf(edit);
+      const facts = JSON.stringify([this.#hashes.get(path), type, mzxid, aversion, rest]);
+      const hash = createHash('sha256')
+        .update(facts)
+        .update(data ?? '');
+      if (this.#isListed(path)) this.#hashes.set(path, hash.digest('base64'));
+      // A sum does not depend on where the plans end.
+      else this.#rest = (this.#rest ?? 0n) + BigInt(`0x${hash.update(path).digest('hex')}`);
+    }
+  }
+
+  /** Describes the plans of this process. */
+  shownPlan(zxid: Zxid | undefined): ShownPlan {
+    const hashes = new Map(this.#hashes);
+    return { timeMs: Date.now(), words: commandWords(), zxid, hashes, rest: this.#rest };
+  }
+
+  /** Names the znodes in which the plans differ from the shown ones, as far as they are known. */
+  differences(): string[] {
+    const paths = [...new PathSet([...this.#shownHashes.keys(), ...this.#hashes.keys()])];
+    const changed = paths.filter((path) => this.#shownHashes.get(path) !== this.#hashes.get(path));
+    return changed.length === 0 && this.#rest !== this.#shown?.rest ? ['A znode'] : changed;
+  }
+
+  /** Whether a znode gets a hash of its own. */
+  #isListed(path: string): boolean {
+    if (this.#hashes.has(path) || this.#shownHashes.has(path)) return true;
+    if (this.#shown?.rest !== undefined || this.#charactersLeft <= 0) return false;
+    this.#charactersLeft -= path.length;
+    return true;
+  }
 }
 
 function resultOf(edit: Edit): Partial<Content> {

@@ -12,11 +12,13 @@ export class PastFiles {
   /** The first zxid after the last unverified election that the current query has crossed. */
   unverifiedZxid: number | null = null;
   readonly indexes: IndexFolder;
+  readonly dataDir: string;
 
   /** @param onAccess called at each access to a file */
   constructor({ dataDir, dataLogDir }: PastFolders, onAccess?: () => void) {
     const disk = new NodeDisk(onAccess, onAccess);
     const snapshots = resolve(dataDir, versionDirectory);
+    this.dataDir = resolve(dataDir);
     this.indexes = new IndexFolder(disk, resolve(dataLogDir), 'write');
     this.source = {
       ...folderSource(disk, { snapshots, logs: resolve(dataLogDir, versionDirectory) }),

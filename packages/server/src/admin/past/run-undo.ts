@@ -2,7 +2,6 @@ import type { UndoBody, UndoReport } from '@meerkat/api';
 import {
   AmbiguousDeletionError,
   ArchiveError,
-  beginPhase,
   describeReading,
   foldRoot,
   IncompleteSourceError,
@@ -10,26 +9,24 @@ import {
   NoChangeError,
   planUndo,
   repeatedUndo,
-  SubtreeTooLargeError,
   splitByUndo,
   takenBackBy,
   type UndoRequest,
 } from '@meerkat/archive';
+import { ScratchError, ScratchFile } from '@meerkat/archive/scratch-file';
 import { asZxid, formatZxid } from '@meerkat/protocol';
 import {
-  checkPlan,
-  factsOf,
+  checkRepair,
   type LiveTree,
-  PlanTooLargeError,
   RefusedPartError,
-  reportOf,
+  type RepairPlan,
   UnreadableError,
   Written,
-  writeParts,
+  writeRepair,
 } from '@meerkat/subtree';
 import { ApiError } from '../base/api-error.ts';
 import { adminLimits } from '../base/limits.ts';
-import { hash, requireDigest } from '../writes/plan-digest.ts';
+import { digests, hash, requireDigest } from '../writes/plan-digest.ts';
 import { hiddenHint } from './hints.ts';
 import type { PastFiles, Reach } from './past-files.ts';
 
@@ -63,11 +60,18 @@ async function run(files: PastFiles, tree: LiveTree, job: UndoJob): Promise<Undo
   const bounds = { afterZxid: reach.afterZxid, indexes: files.indexes };
   const earlier = isPath || !job.apply ? await takenBackBy(files.source, request, bounds) : null;
   if (isPath && earlier !== null) throw repeatedUndo(subject, request.lastZxid, earlier);
-  const unchecked = await planUndo(files.source, tree, request);
+  using scratch = new ScratchFile(() => files.dataDir, 'Run the command with --source.');
+  const repair = await planUndo(files.source, scratch, request);
   if (files.unverifiedZxid !== null && !job.unverifiedIsFine)
     throw unverified(files.unverifiedZxid);
-  beginPhase({ name: 'Checking the plan' });
-  const plan = await checkPlan(tree, unchecked, job.raise);
+  const sum = digests.newSum();
+  const onPlan = (plan: RepairPlan): void => {
+    for (const fact of factsOf(plan)) sum.add(fact);
+  };
+  const { raise = true } = job;
+  const listedCharactersMax = adminLimits.undoListedCharactersMax;
+  const checked = await checkRepair({ tree, scratch, raise, listedCharactersMax, onPlan }, repair);
+  const { skipped: _skipped, totals: _totals, ...report } = checked.report;
   const { firstZxid, lastZxid, path, sessions } = request;
   const selection = {
     from: formatZxid(firstZxid),
@@ -75,21 +79,13 @@ async function run(files: PastFiles, tree: LiveTree, job: UndoJob): Promise<Undo
     ...(path !== undefined && { path }),
     ...(sessions !== undefined && { session: sessions.join() }),
   };
-  const edited = plan.edits.map((edit) => edit.path);
-  const digest = hash([JSON.stringify(selection), hash(factsOf(plan, edited))]);
+  const digest = hash([JSON.stringify(selection), sum.digest()]);
   requireDigest(job.digest, digest);
-  const conflicts = listed([...plan.conflicts, ...plan.obstacles]).map(({ path, reason }) => ({
-    path,
-    reason,
-  }));
-  const split = plan.edits.some(({ type }) => type === 'create')
-    ? await splitByUndo(files.source, request)
-    : null;
+  const refusals = [...checked.conflicts.items, ...checked.obstacles.items];
+  const conflicts = refusals.map(({ path, reason }) => ({ path, reason }));
+  const split = report.counts.create > 0 ? await splitByUndo(files.source, request) : null;
   const written = new Written('undo', job.message);
-  if (job.apply && conflicts.length === 0) await writeParts(tree, plan, written);
-  const { skipped: _, ...whole } = reportOf(plan, adminLimits.undoListedCharactersMax);
-  const [raisedCounters, lowVersions] = [whole.raisedCounters, whole.lowVersions].map(listed);
-  const report = { ...whole, notes: listed(whole.notes), raisedCounters, lowVersions };
+  if (job.apply && conflicts.length === 0) await writeRepair(tree, checked, written);
   return {
     selection,
     // An undo has none of the notes of a restore.
@@ -126,14 +122,12 @@ async function select(files: PastFiles, { subject, reach }: UndoJob): Promise<Un
   throw new ApiError('TOOOLD', message, hiddenHint);
 }
 
-/** Returns the first items, so that the answer has a limit. */
-function listed<Item extends string | { readonly path: string }>(items: readonly Item[]): Item[] {
-  let characters = 0;
-  return items.filter((item) => {
-    const hasRoom = characters < adminLimits.undoListedCharactersMax;
-    characters += (typeof item === 'string' ? item : item.path).length;
-    return hasRoom;
-  });
+/** Yields a text for each edit, which changes with its znode. */
+function* factsOf({ edits, present }: RepairPlan): Generator<string> {
+  for (const { type, path } of edits) {
+    const { czxid, mzxid, aversion } = present.get(path) ?? {};
+    yield `${type} ${path}\0${czxid} ${mzxid} ${aversion}`;
+  }
 }
 
 function unverified(zxid: number): ApiError {
@@ -147,7 +141,7 @@ function unverified(zxid: number): ApiError {
 function explained(error: unknown, { storeHint }: UndoJob): unknown {
   if (error instanceof UnreadableError) return new ApiError('NOAUTH', error.message, 'Sign in.');
   if (error instanceof RefusedPartError) return new ApiError('CANNOTUNDO', error.message, '');
-  if (error instanceof PlanTooLargeError) return new ApiError('TOOLARGE', error.message, '');
+  if (error instanceof ScratchError) return new ApiError('TOOLARGE', error.message, '');
   if (!(error instanceof ArchiveError)) return error;
   const { message } = error;
   if (error instanceof AmbiguousDeletionError) {
@@ -160,9 +154,5 @@ function explained(error: unknown, { storeHint }: UndoJob): unknown {
     return new ApiError('NOTFOUND', `Cannot undo: ${message}`, hint);
   }
   if (error instanceof IncompleteSourceError) return new ApiError('TOOOLD', message, storeHint);
-  return new ApiError(
-    error instanceof SubtreeTooLargeError ? 'TOOLARGE' : 'CANNOTUNDO',
-    message,
-    '',
-  );
+  return new ApiError('CANNOTUNDO', message, '');
 }

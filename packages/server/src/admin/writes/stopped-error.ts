@@ -4,7 +4,6 @@ import { errorName, formatChangeId, formatZxid } from '@meerkat/protocol';
 import {
   ChangedSeriesError,
   type EditConflict,
-  PlanTooLargeError,
   RefusedPartError,
   type Written,
 } from '@meerkat/subtree';
@@ -58,8 +57,6 @@ export async function changeField(written: Written, zk: ZooKeeper): Promise<{ ch
 }
 
 function apiErrorOf(error: unknown, subject?: Subject): unknown {
-  if (error instanceof PlanTooLargeError)
-    return new ApiError('TOOLARGE', error.message, 'Use meerkat shell.');
   if (error instanceof ChangedSeriesError) {
     const { message, path, isComplete } = error;
     return changedError(message, path ?? subject?.path, subject?.canAccept, isComplete);
