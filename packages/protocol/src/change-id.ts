@@ -16,11 +16,19 @@ export interface ChangeId {
 export const changeIdPattern: RegExp =
   /^(0[xX][\da-fA-F]+)(?:\.\.(0[xX][\da-fA-F]+))?(?:@(0x[\da-f]{1,16}(?:,0x[\da-f]{1,16})*))?$/;
 
-/** Returns the text of a change. A single transaction needs only its zxid. */
+/** Returns the text of a change. */
 export function formatChangeId({ firstZxid, lastZxid, sessions }: ChangeId): string {
-  if (firstZxid === lastZxid) return formatZxid(firstZxid);
-  const range = `${formatZxid(firstZxid)}..${formatZxid(lastZxid)}`;
+  const range = [...new Set([firstZxid, lastZxid])].map(formatZxid).join('..');
   return sessions === undefined ? range : `${range}@${sessions.join()}`;
+}
+
+/** Returns the id of a change whose ends are its own. A single transaction needs no session. */
+export function changeIdBetween(
+  firstZxid: Zxid,
+  lastZxid: Zxid,
+  sessions: readonly string[],
+): ChangeId {
+  return firstZxid === lastZxid ? { firstZxid, lastZxid } : { firstZxid, lastZxid, sessions };
 }
 
 /** Returns the change that a text names; null if the text is invalid. */

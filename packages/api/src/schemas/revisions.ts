@@ -11,6 +11,7 @@ export const RevisionsQuery = Type.Object({
   fold: foldFlag,
   from: Type.Optional(Bound),
   to: Type.Optional(Bound),
+  listed: Type.Optional(Type.String({ description: 'Of the previous page: leaves out its folds' })),
   session: Type.Optional(HexId),
   only: Type.Optional(ChangeTypes),
   oldest: Type.Optional(
@@ -50,7 +51,8 @@ export type Revision = Static<typeof Revision>;
 /** The answer to `GET /revisions`, newest first. Even an empty page can have a next one. */
 export const RevisionsPage = Type.Object({
   revisions: Type.Array(Revision),
-  next: nullable(Type.String(), 'The value of `to` for the next page'),
+  next: nullable(HexId, 'The value of `to` for the next page'),
+  listed: Type.Optional(Type.String({ description: 'With `fold`: send it on with `next`' })),
   missingBefore: nullable(HexId, 'The member lacks, or may not show, the earlier transactions'),
   hint: nullable(Type.String(), 'Where those can be found'),
   unverifiedElection: Type.Optional(HexId),

@@ -66,10 +66,8 @@ export class DeletionRuns<Item extends Revision> {
   addOther(revision: Revision): void {
     const { type, path } = revision.change;
     for (const run of this.#runsOf(revision)) {
-      const root = foldRoot(run);
-      const above = commonAncestor(root, path);
-      if (above === root) this.close(run);
-      else if (above.length > (run.otherWrites?.length ?? 0)) run.otherWrites = above;
+      if (isInSubtree(path, foldRoot(run))) this.close(run);
+      else noteOtherWrite(run, path);
     }
     if (type !== 'create' || this.#byRoot.size === 0) return;
     // Where znodes are still created, as in a queue, deletions are routine and never end.
@@ -79,7 +77,15 @@ export class DeletionRuns<Item extends Revision> {
     }
   }
 
+  /** Ends a run. Its deletions are other work for the newer runs of its session. */
   close(run: Fold): void {
+    if (!this.#runsOf(run).includes(run as Run<Item>)) return;
+    this.#remove(run);
+    for (const other of this.#runsOf(run))
+      if (other.transaction.zxid >= run.first.zxid) noteOtherWrite(other, foldRoot(run));
+  }
+
+  #remove(run: Fold): void {
     const [key, root] = [sessionKey(run), foldRoot(run)];
     const others = this.#runsOf(run).filter((each) => each !== run);
     if (others.length > 0) this.#bySession.set(key, others);
@@ -110,7 +116,7 @@ export class DeletionRuns<Item extends Revision> {
       const hasJoined = parent !== '/' && runs.some(({ effects }) => !effects[0]?.withRoot);
       if (runs.length < (hasJoined ? 2 : neighboursMin) || !runs.includes(oldest)) continue;
       const [run, ...joined] = runs.toSorted(byNewest) as [Run<Item>, ...Run<Item>[]];
-      for (const each of runs) this.close(each);
+      for (const each of runs) this.#remove(each);
       for (const { effects } of joined) for (const effect of effects) addEffect(run, effect);
       run.first = oldest.first;
       this.#open(run);
@@ -129,6 +135,11 @@ type Run<Item> = Item &
     /** The lowest ancestor below which the session has written something else since; or null. */
     otherWrites: string | null;
   };
+
+function noteOtherWrite(run: Run<Revision>, path: string): void {
+  const above = commonAncestor(foldRoot(run), path);
+  if (above.length > (run.otherWrites?.length ?? 0)) run.otherWrites = above;
+}
 
 /** The ephemerals that end with a session are not part of its own deletions. */
 function sessionKey({ transaction: { type, session } }: Revision): string {

@@ -14,9 +14,9 @@ async function rowsOf(lines: string[], filter?: RowFilter<Revision>): Promise<st
   let zxid = 0;
   const revisions = lines.map((line) => {
     const [author = '', type, path, seconds = 0] = line.replace(/^\+/, '').split(' ');
-    const [session, first] = author.split('#');
+    const [session, first, kind = 'undo'] = author.split('#');
     if (!line.startsWith('+')) zxid++;
-    const tag = first && { firstZxid: Number(first), kind: 'undo', message: '' };
+    const tag = first && { firstZxid: Number(first), kind, message: '' };
     const transaction = { zxid, timeMs: 1000 * Number(seconds), session, tag };
     return { transaction, change: { type, path } } as Revision;
   });
@@ -142,4 +142,15 @@ test('a fold is listed whole if one of its revisions is listed', async () => {
   const isListed = ({ change }: Revision) => change.type === 'delete';
   const lines = ['A#1 create /new', '+A#1 delete /old', 'A#2 create /copy', 'B set /new'];
   assert.deepEqual(await rowsOf(lines, { isListed }), ['create 1 at /new, delete 1 at /old: 0x1']);
+});
+
+test('only an undo is continued by another session', async () => {
+  const lines = ['A#1#delete delete /a/x', 'B#1#delete set /secret', 'A#1#delete delete /a'];
+  assert.deepEqual(await rowsOf(lines), ['delete 2 at /a: 0x1..0x3@A', 'set 1 at /secret: 0x2']);
+});
+
+test('a row never spans a deletion of its session that is a row of its own', async () => {
+  const older = times(5, (n) => `A delete /q/${n}`);
+  const rows = await rowsOf([...older, 'B create /q/x', 'A delete /q/x', 'A delete /q/5']);
+  assert.equal(rows.length, 8);
 });

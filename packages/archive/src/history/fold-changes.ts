@@ -17,6 +17,10 @@ export interface RowFilter<Item> {
    * @param rows the number of rows so far, including those that have not been yielded yet
    */
   endsBefore?(revision: Item, rows: number): boolean;
+  /** Receives the first revision of each new row, whose values that row keeps. */
+  onRow?(revision: Item): void;
+  /** Receives the number of rows that would be cut short if the revisions ended now. */
+  onWaiting?(rows: number): void;
 }
 
 /**
@@ -41,9 +45,12 @@ export async function* foldChanges<Item extends Revision>(
     }
     if (filter.isSkipped?.(result)) continue;
     rows.isEnded ||= filter.endsBefore?.(result, rows.count) ?? false;
+    const { count } = rows;
     rows.add(result, filter.isListed?.(result) ?? true);
+    if (rows.count > count) filter.onRow?.(result);
     for (const row of rows.take(result.transaction)) yield row;
-    if (rows.isEnded && rows.isEmpty) return;
+    filter.onWaiting?.(rows.waitingCount);
+    if (rows.isEnded && rows.waitingCount === 0) return;
   }
   yield* rows.take();
 }
@@ -55,8 +62,10 @@ class Rows<Item extends Revision> {
   /** Whether further revisions only complete the listed rows. */
   isEnded = false;
   readonly #runs = new DeletionRuns<Item>();
-  /** The open changes, by their first zxids. */
-  readonly #changes = new Map<number, Item & Fold>();
+  /** The oldest change so far of each session. */
+  readonly #changes = new Map<string, Item & Fold>();
+  /** The undos by their first zxids. Only an undo can be resumed by another session. */
+  readonly #undos = new Map<number, Item & Fold>();
   /** In the order of their newest revisions. */
   readonly #waiting = new Set<Item | (Item & Fold)>();
   readonly #listed = new Set<object>();
@@ -68,13 +77,12 @@ class Rows<Item extends Revision> {
     this.count = count;
   }
 
-  get isEmpty(): boolean {
-    return this.#listed.size === 0;
+  /** Number of listed rows that have not been taken. */
+  get waitingCount(): number {
+    return this.#listed.size;
   }
 
   add(revision: Item, isListed: boolean): void {
-    if (revision.transaction.zxid !== this.#previous?.transaction.zxid)
-      this.#closeChanges(revision.transaction.zxid);
     const change = this.#changeOf(revision);
     if (change !== undefined || revision.change.type !== 'delete') this.#runs.addOther(revision);
     if (change !== undefined) this.#addToChange(change, revision, isListed);
@@ -85,11 +93,11 @@ class Rows<Item extends Revision> {
 
   /** Returns the complete rows. @param next the oldest transaction so far; absent at the end */
   take(next?: Stamp): (Item | (Item & Fold))[] {
-    if (next === undefined) this.#closeChanges(0);
     const rows: (Item | (Item & Fold))[] = [];
     for (const row of this.#waiting) {
       if (isFold(row) && row.tag !== undefined) {
-        if (this.#changes.get(row.tag.firstZxid) === row) break;
+        if (next !== undefined && this.#isOpen(row, next)) break;
+        this.#forget(row);
       } else if (isFold(row)) {
         if (next !== undefined && this.#runs.isOpen(row, next)) break;
         this.#runs.close(row);
@@ -102,19 +110,38 @@ class Rows<Item extends Revision> {
 
   /** A write without room for a tag belongs to the change that its session is in the middle of. */
   #changeOf(revision: Item): (Item & Fold) | undefined {
-    const { tag, session, type } = revision.transaction;
-    if (tag !== undefined)
-      return this.#changes.getOrInsertComputed(tag.firstZxid, () => ({
-        ...emptyFold(revision),
-        tag,
-      }));
-    if (this.#changes.size === 0 || type === OpCode.closeSession) return undefined;
-    return this.#changes.values().find(({ sessions }) => sessions.includes(session));
+    const { transaction } = revision;
+    const { tag, session, type } = transaction;
+    const own = this.#changes.get(session);
+    if (tag === undefined)
+      return own && type !== OpCode.closeSession && this.#isOpen(own, transaction)
+        ? own
+        : undefined;
+    if (own?.tag?.firstZxid === tag.firstZxid) return own;
+    const resumed = tag.kind === 'undo' ? this.#undos.get(tag.firstZxid) : undefined;
+    const fold = resumed ?? { ...emptyFold(revision), tag };
+    if (own !== undefined) this.#forget(own);
+    this.#changes.set(session, fold);
+    if (tag.kind === 'undo') this.#undos.set(tag.firstZxid, fold);
+    return fold;
+  }
+
+  #isOpen(change: Fold, next: Stamp): boolean {
+    const isKnown = this.#changes.get(change.sessions[0] as string) === change;
+    return isKnown && next.zxid >= (change.tag?.firstZxid ?? Infinity);
+  }
+
+  #forget(change: Fold): void {
+    for (const session of change.sessions)
+      if (this.#changes.get(session) === change) this.#changes.delete(session);
+    const firstZxid = change.tag?.firstZxid ?? 0;
+    if (this.#undos.get(firstZxid) === change) this.#undos.delete(firstZxid);
   }
 
   #addToChange(fold: Item & Fold, revision: Item, isListed: boolean): void {
     const { transaction, change } = revision;
     if (!fold.sessions.includes(transaction.session)) fold.sessions.unshift(transaction.session);
+    fold.tag = transaction.tag ?? fold.tag;
     if (isScaffolding(change.path)) return;
     const previous = this.#previous;
     // A znode that keeps its version is created by a create and a setData, which count as one.
@@ -141,12 +168,6 @@ class Rows<Item extends Revision> {
     }
     if (isListed) this.#list(run);
     this.#waiting.add(run);
-  }
-
-  /** Closes the changes that have begun after a zxid. */
-  #closeChanges(zxid: number): void {
-    for (const firstZxid of this.#changes.keys())
-      if (firstZxid > zxid) this.#changes.delete(firstZxid);
   }
 
   /** Lists a row, unless the list has ended. Returns whether the row is listed. */

@@ -4,7 +4,7 @@
  */
 import { type ChangeId, isInSubtree } from '@meerkat/protocol';
 import { isOfChange } from '../base/undo-request.ts';
-import { changeIdOf, type Fold, foldRoot, hasSeveral } from './fold.ts';
+import { changeIdOf, type Fold, foldRoot, hasSeveral, isFold } from './fold.ts';
 import { foldChanges } from './fold-changes.ts';
 import { type Gap, isGap } from './log-search.ts';
 import type { Revision } from './revisions.ts';
@@ -17,7 +17,7 @@ export interface ListedFold extends ChangeId {
 
 /** Returns the fold that a row stands for, or nothing. */
 export function asListedFold(row: Revision | Fold): ListedFold[] {
-  if (!hasSeveral(row)) return [];
+  if (!isFold(row) || !(row.tag || hasSeveral(row))) return [];
   return [{ ...changeIdOf(row), path: row.tag === undefined ? foldRoot(row) : null }];
 }
 

@@ -1,6 +1,7 @@
 import {
   type ChangeId,
   type ChangeTag,
+  changeIdBetween,
   isInSubtree,
   parentOf,
   temporaryChildName,
@@ -49,7 +50,7 @@ export function foldRoot({ effects }: Pick<Fold, 'effects'>): string {
 
 /** Returns the transactions of a fold. Limited to `foldRoot`, they are exactly its changes. */
 export function changeIdOf({ first, transaction, sessions }: Fold): ChangeId {
-  return { firstZxid: first.zxid, lastZxid: transaction.zxid, sessions };
+  return changeIdBetween(first.zxid, transaction.zxid, sessions);
 }
 
 /** Returns a fold that has no changes yet, and ends with a revision. */

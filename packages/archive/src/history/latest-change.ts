@@ -26,8 +26,8 @@ export async function latestChange(
   throughZxid: number = Infinity,
 ): Promise<UndoRequest> {
   const last = await lastEdit(source, search, path, throughZxid);
-  const { zxid: lastZxid, session, changes, tag } = last;
-  const request = { firstZxid: lastZxid, lastZxid, path, sessions: [session] };
+  const { zxid: lastZxid, changes, tag } = last;
+  const request = { firstZxid: lastZxid, lastZxid, path };
   if (changes.at(-1)?.type !== 'delete') {
     await refuseLaterDeletions(source, search, path, lastZxid, throughZxid);
     return request;

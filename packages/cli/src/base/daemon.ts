@@ -31,7 +31,7 @@ export function ignoreSignals(): void {
 /** Whether npx has started this very command. A script that npx runs passes its variables on. */
 export function isRunByNpx(): boolean {
   const { npm_lifecycle_event: event, npm_lifecycle_script: script = '' } = process.env;
-  return event === 'npx' && /(^|[\\/'"])meerkat(\.m?js)?['"]?$/.test(script);
+  return event === 'npx' && /^['"]?(\S*[\\/])?meerkat(\.m?js)?['"]?(\s|$)/.test(script);
 }
 
 /**

@@ -19,7 +19,7 @@ export const nodePorts: NodePorts = {
     nowMs: bootClock({
       monotonicMs: () => performance.now(),
       dateMs: () => Date.now(),
-      uptimeMs: () => 1000 * uptime(),
+      uptimeMs,
     }),
     startTimer: (delayMs, callback) => setTimeout(callback, delayMs),
     cancelTimer: (handle) => clearTimeout(handle as NodeJS.Timeout),
@@ -42,6 +42,15 @@ export const nodePorts: NodePorts = {
     },
   },
 };
+
+/** NaN under Deno without `--allow-sys`. A suspension then goes unnoticed until the next ping. */
+function uptimeMs(): number {
+  try {
+    return 1000 * uptime();
+  } catch {
+    return Number.NaN;
+  }
+}
 
 /** Dials a server over TCP. */
 function dial(server: HostPort, handler: StreamHandler): Stream {

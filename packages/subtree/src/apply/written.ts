@@ -3,6 +3,7 @@ import {
   asZxid,
   type ChangeId,
   type ChangeLabel,
+  changeIdBetween,
   changeTagBytes,
   formatSession,
   type Zxid,
@@ -70,11 +71,8 @@ export class Written {
       this.#start?.firstZxid ?? this.zxids[0] ?? (this.#afterZxid && asZxid(this.#afterZxid + 1));
     if (!firstZxid || lastZxid === undefined || lastZxid < firstZxid) return null;
     const sessions = new Set(this.#start?.sessions).add(formatSession(client.sessionId));
-    return {
-      firstZxid,
-      lastZxid,
-      sessions: [...sessions],
-      isWhole: isBounded || !this.isUnanswered,
-    };
+    // The ends of such a range may be transactions of other sessions.
+    if (isBounded) return { firstZxid, lastZxid, sessions: [...sessions], isWhole: true };
+    return { ...changeIdBetween(firstZxid, lastZxid, [...sessions]), isWhole: !this.isUnanswered };
   }
 }

@@ -95,7 +95,7 @@ async function* changesFrom(first: Page, members: PastMembers, query: Query, isF
     noteUnverified(page);
     for (const revision of page.revisions) yield described(revision, isFull);
     if (page.next !== null) {
-      page = await pageOf(page.client, { ...query, to: page.next });
+      page = await pageOf(page.client, { ...query, to: page.next, listed: page.listed });
       continue;
     }
     if (page.missingBefore === null) return;

@@ -48,7 +48,7 @@ export function historyLine(described: DescribedChange, isFull = false): string 
     fold === null ? formatZxid(transaction.zxid) : formatChangeId(changeIdOf(fold)),
     `${what}${cause}`,
     ...(tag === undefined ? [] : tagText(tag)),
-    `by ${fullAuthorText(authorship)}`,
+    `by ${fullAuthorText(authorship)}${(fold?.sessions.length ?? 0) > 1 ? ', and by the other sessions of the id' : ''}`,
     isCut ? `${details.slice(0, cliLimits.historyDetailsLengthMax)}…` : details,
   ]
     .join('  ')

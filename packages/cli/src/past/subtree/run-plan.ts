@@ -104,7 +104,7 @@ async function runInFolder(
     using scratch = folder.openScratch();
     const undoCommand = async (written: Written): Promise<string | null> => {
       const change = await written.changeId(session.client);
-      return change && undoHint(change, options);
+      return change && undoHint(change, session.client.sessionId, options);
     };
     const run: Run = {
       options,

@@ -21,7 +21,9 @@ import type { CommittedLog } from './committed-log.ts';
 import { cursorWith, splitCursor } from './fold-cursor.ts';
 import { foldFields } from './folded.ts';
 
-/** Finds past changes for admitted visitors. A request reads at most `logSearchBytesMax`. */
+/**
+ * Finds past changes for admitted visitors. A page lists at most `logSearchBytesMax` of the log.
+ */
 export class ChangeSearch {
   readonly #pastData: PastDataReader;
   readonly #log: CommittedLog;
@@ -48,18 +50,27 @@ export class ChangeSearch {
     let lengthLeft: number = adminLimits.listedPathBytesMax;
     const [after, earlier] = splitCursor(query.after);
     const folds = [...earlier];
+    let waitingRows = 0;
     const found = this.#found(visitor, head, { ...query, ...(after && { after }) }, (next) => {
       page.next ??= next;
+      // A superuser can undo a row, and must not get a part of it.
+      return waitingRows === 0 || !visitor.ids.some(({ scheme }) => scheme === 'super');
     });
+    const onWaiting = (rows: number): void => {
+      waitingRows = rows;
+    };
     const isListed = (entry: Found): boolean => hasType(entry, query);
     const isSkipped = (entry: Found): boolean => isInFolds(earlier, entry);
     const endsBefore = (entry: Found, rows: number): boolean => {
+      if (page.next !== null) return true;
       if ((rows < limit && lengthLeft > 0) || !isListed(entry)) return false;
       page.next = cursorAt(entry.transaction.zxid, entry.index + 1);
       return true;
     };
     const isFolded = isSet(query.fold);
-    const rows = isFolded ? foldChanges(found, { isListed, isSkipped, endsBefore }) : found;
+    const rows = isFolded
+      ? foldChanges(found, { isListed, isSkipped, endsBefore, onWaiting })
+      : found;
     for await (const row of rows) {
       if (isGap(row) || !(isFolded || isListed(row))) continue;
       if (!isFolded && endsBefore(row, page.changes.length)) break;
@@ -71,19 +82,19 @@ export class ChangeSearch {
     return { ...page, next: page.next && cursorWith(page.next, parseInt(page.next, 16), folds) };
   }
 
-  /** Yields the visible changes, newest first. `onEnd` gets a cursor if some are left out. */
+  /** Yields the visible changes, newest first. `endsAt` gets a cursor at the limit of a search. */
   async *#found(
     visitor: Visitor,
     head: LogHead,
     query: ChangesQuery,
-    onEnd: (next: string) => void,
+    endsAt: (next: string) => boolean,
   ): AsyncGenerator<Found> {
     const selection = new ChangeSelection(query);
     const silentMembers = new Set<number>();
     let bytesLeft: number = adminLimits.logSearchBytesMax;
     for await (const { block } of this.#log.backwards(head, selection.afterZxid)) {
       if (block === null || !selection.overlaps(block)) continue;
-      if (bytesLeft <= 0) return onEnd(cursorAt(block.lastZxid + 1, 0));
+      if (bytesLeft <= 0 && endsAt(cursorAt(block.lastZxid + 1, 0))) return;
       bytesLeft -= block.end - block.start;
       const transactions = await this.#log.read(block, selection.afterZxid, selection.path);
       const entries = await this.#filter.visible(

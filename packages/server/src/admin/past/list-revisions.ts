@@ -16,6 +16,7 @@ import {
   type ListedFold,
   type LogSearch,
   type Revision,
+  type RowFilter,
   revisions,
   selectPaths,
   withoutData,
@@ -68,36 +69,17 @@ export async function listRevisions(
     folds: [...request.folds],
     missing: null,
   };
-  const page = { list, bytes: 0, isFolded: request.fold && request.recursive === true };
-  const read = untilFull(
-    withoutData(all, (revision) => !isSelected(revision, request)),
-    page,
-  );
-  const isListed = (revision: Revision): boolean => isSelected(revision, request);
-  const isSkipped = (revision: Revision): boolean => isInFolds(request.folds, revision);
-  let lastZxid = Infinity;
-  const endsBefore = (revision: Revision, rows: number): boolean => {
-    const { zxid } = revision.transaction;
-    if (!isListed(revision)) return false;
-    const isFull = rows >= request.limit && zxid < lastZxid;
-    if (isFull) list.nextZxid = zxid;
-    lastZxid = zxid;
-    return isFull;
-  };
-  const { isFolded } = page;
-  const unfolded = request.fold ? countDeletions(read, search, query) : read;
-  for await (const row of isFolded
-    ? foldChanges(read, { isListed, isSkipped, endsBefore })
-    : unfolded) {
+  const page = new PageLimits(request, list);
+  const read = page.withKeptValues(withoutData(all, (revision) => !page.isListed(revision)));
+  const isFolded = request.fold && request.recursive === true;
+  const counted = request.fold && !isFolded ? countDeletions(read, search, query) : read;
+  for await (const row of isFolded ? foldChanges(read, page) : page.unfolded(counted)) {
     if (isGap(row)) {
       const missing = { beforeZxid: row.beforeZxid, isHidden: false };
       return { ...list, missing: (await isStartOfHistory(row, source)) ? null : missing };
     }
-    if (!isFolded && endsBefore(row, list.revisions.length)) break;
-    if (!isFolded && !isListed(row)) continue;
     list.revisions.push(listed(row));
     if (isFolded) list.folds.push(...asListedFold(row));
-    page.bytes += revisionBytes + row.change.path.length;
   }
   const isHidden = afterZxid > wanted.afterZxid && (await files.hides(reach));
   if (isHidden && list.nextZxid === null) list.missing = { beforeZxid: afterZxid + 1, isHidden };
@@ -122,32 +104,56 @@ async function endOf(
   return range.throughZxid;
 }
 
-/** Counts the data before it is folded, because rows wait in memory behind a run of deletions. */
-async function* untilFull(
-  results: AsyncIterable<Revision | Gap>,
-  page: { readonly list: RevisionList; readonly isFolded: boolean; bytes: number },
-): AsyncGenerator<Revision | Gap> {
-  let lastZxid = Infinity;
-  for await (const result of results) {
-    if (isGap(result)) {
+/** Ends a page at its number of rows, or at the size of their values. */
+class PageLimits implements RowFilter<Revision> {
+  readonly #request: RevisionsRequest;
+  readonly #list: RevisionList;
+  #bytes = 0;
+  #lastZxid = Infinity;
+
+  constructor(request: RevisionsRequest, list: RevisionList) {
+    this.#request = request;
+    this.#list = list;
+  }
+
+  isListed(revision: Revision): boolean {
+    return isSelected(revision, this.#request);
+  }
+
+  isSkipped(revision: Revision): boolean {
+    return isInFolds(this.#request.folds, revision);
+  }
+
+  endsBefore(revision: Revision, rows: number): boolean {
+    if (!this.isListed(revision)) return false;
+    const { zxid } = revision.transaction;
+    const isFull = rows >= this.#request.limit || this.#bytes >= adminLimits.revisionsBytesMax;
+    if (isFull && zxid < this.#lastZxid) this.#list.nextZxid = zxid;
+    this.#lastZxid = zxid;
+    return this.#list.nextZxid !== null;
+  }
+
+  onRow({ change, before }: Revision): void {
+    const dataBytes = 'data' in change ? (change.data?.length ?? 0) : 0;
+    this.#bytes += revisionBytes + change.path.length + dataBytes + (before?.length ?? 0);
+  }
+
+  /** Applies the limits to revisions that are rows already. */
+  async *unfolded(results: AsyncIterable<Revision | Gap>): AsyncGenerator<Revision | Gap> {
+    for await (const result of results) {
+      if (!isGap(result) && this.endsBefore(result, this.#list.revisions.length)) return;
+      if (!isGap(result) && !this.isListed(result)) continue;
+      if (!isGap(result)) this.onRow(result);
       yield result;
-      return;
     }
-    const { transaction, change, before } = result;
-    if (transaction.zxid < lastZxid && page.bytes >= adminLimits.revisionsBytesMax) {
-      page.list.nextZxid ??= transaction.zxid;
-      return;
+  }
+
+  /** A page has a whole multi, and the old values of a multi can be far larger than the multi. */
+  async *withKeptValues(results: AsyncIterable<Revision | Gap>): AsyncGenerator<Revision | Gap> {
+    for await (const result of results) {
+      const isKept = isGap(result) || this.#bytes < 2 * adminLimits.revisionsBytesMax;
+      yield isKept ? result : { ...result, before: undefined };
     }
-    lastZxid = transaction.zxid;
-    if (page.list.nextZxid !== null || (page.isFolded && transaction.tag !== undefined)) {
-      // It becomes part of a fold, or of no row at all.
-      yield result;
-      continue;
-    }
-    // The old values of one multi can be far larger than the multi.
-    const isKept = page.bytes < 2 * adminLimits.revisionsBytesMax;
-    page.bytes += ('data' in change ? (change.data?.length ?? 0) : 0) + (before?.length ?? 0);
-    yield isKept ? result : { ...result, before: undefined };
   }
 }
 

@@ -81,8 +81,8 @@ export class UndoRoutes {
   }
 
   async #revisions(request: FastifyRequest, query: RevisionsQuery): Promise<RevisionsPage> {
-    const { from, session, only, limit = apiLimits.changesPageMax } = query;
-    const [to, folds] = splitCursor(query.to);
+    const { from, to, session, only, limit = apiLimits.changesPageMax } = query;
+    const [, folds] = splitCursor(query.listed);
     const wanted = {
       path: validPath(query.path),
       recursive: isSet(query.recursive),
@@ -103,12 +103,14 @@ export class UndoRoutes {
     const authors = await this.#parts.authors.find([...stamps.values()]);
     const byZxid = new Map([...stamps].map(([zxid, stamp]) => [zxid, authors.get(stamp)]));
     const { nextZxid, missing } = list;
+    const listed = nextZxid !== null && cursorWith('', nextZxid, list.folds);
     return {
       revisions: list.revisions.map((revision) => {
         const { address = null, users = [] } = byZxid.get(revision.zxid) ?? {};
         return { ...revision, address, users };
       }),
-      next: nextZxid === null ? null : cursorWith(formatZxid(nextZxid), nextZxid, list.folds),
+      next: nextZxid === null ? null : formatZxid(nextZxid),
+      ...(listed && { listed }),
       missingBefore: missing && formatZxid(missing.beforeZxid),
       hint: missing && (missing.isHidden ? hiddenHint : this.#storeHint()),
       ...unverifiedField(list),

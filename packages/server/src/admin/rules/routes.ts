@@ -104,7 +104,7 @@ function ruleOf(body: RuleBody, rules: readonly Rule[]): Rule {
   return Object.assign({ kind, client }, lists, kept, rule, end) as Rule;
 }
 
-/** A confinement ends only by its kind: a request for a block may come after that has run out. */
+/** A removal that was meant for an expired block must not end the client's confinement. */
 function without(rules: readonly Rule[], { client, kind }: RuleRemoval): Rule[] {
   const found = rules.filter((rule) => rule.client === client && rule.kind === (kind ?? rule.kind));
   const kinds = new Set(found.map((rule) => rule.kind));
