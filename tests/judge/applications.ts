@@ -56,6 +56,12 @@ export class Applications {
     return run({ applications: this, draws, tree, path: draws.pick(paths), paths });
   }
 
+  /** Returns the zxid of a new transaction that changes nothing, as commands take it. */
+  async markTime(): Promise<string> {
+    await this.zk.multi([{ op: 'check', path: '/', version: -1 }]);
+    return `0x${this.zk.lastZxid.toString(16)}`;
+  }
+
   /** Adds an item to a queue, and checks its number. Returns its path. */
   async enqueue(tree: Tree, queue: string): Promise<string> {
     const path = await this.zk

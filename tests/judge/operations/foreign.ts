@@ -45,7 +45,7 @@ export async function followHistory(scene: Scene): Promise<void> {
   const doomed = draws.oneIn(2) ? [`${root}/one`, `${root}/two`] : [];
   for (const path of doomed) await applications.plant(draws, path);
   await scene.noteOthers(`create ${root} for a worker`);
-  const since = `0x${(await zxidAfterNow(worker)).toString(16)}`;
+  const since = await applications.markTime();
   const deletions = new Map<string, Edit[]>();
   for (const round of [0, 1]) {
     await takeAndReleaseLocks(scene, worker, `${root}/locks`);
@@ -106,11 +106,6 @@ async function followAdvice(
 /** A queue has to stay one. */
 function newValueAt({ tree, applications }: Scene, path: string): string {
   return applications.newValue(tree.get(path)?.value.split(' ')[0] || undefined);
-}
-
-async function zxidAfterNow(zk: ZooKeeper): Promise<bigint> {
-  await zk.multi([{ op: 'check', path: '/', version: -1 }]);
-  return zk.lastZxid;
 }
 
 async function takeAndReleaseLocks(scene: Scene, zk: ZooKeeper, parent: string): Promise<void> {

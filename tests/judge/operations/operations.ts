@@ -3,6 +3,7 @@ import type { Scene } from '../scene.ts';
 import { copySubtree, moveSubtree } from './copy.ts';
 import { deleteSubtree, deleteTwice } from './delete.ts';
 import { followHistory, undoForeignDeletion } from './foreign.ts';
+import { returnSubtree } from './return.ts';
 import { importBack, importElsewhere } from './transfer.ts';
 import { undoEarlierChange } from './undo.ts';
 
@@ -21,5 +22,6 @@ export const operations: readonly (readonly [weight: number, operation: Operatio
   [3, importBack],
   [3, undoForeignDeletion],
   [1, followHistory],
+  [2, returnSubtree],
   [2, undoEarlierChange],
 ];
