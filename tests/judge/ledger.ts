@@ -86,6 +86,11 @@ export function isSame(one: Znode | undefined, other: Znode | undefined): boolea
   return one?.value === other?.value && one?.acl === other?.acl && one?.kind === other?.kind;
 }
 
+/** Whether an edit gives an existing path another ACL. */
+export function changesAcl({ before, after }: Edit): boolean {
+  return before !== undefined && after !== undefined && before.acl !== after.acl;
+}
+
 /** Returns one edit for each path: from before its first edit to after its last one. */
 export function netEdits(edits: readonly Edit[]): Map<string, Edit> {
   const net = new Map<string, Edit>();

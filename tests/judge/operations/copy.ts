@@ -1,5 +1,5 @@
 /** The operator copies or moves a subtree. */
-import { subtreeOf, type Tree } from '../ledger.ts';
+import { changesAcl, isWithin, subtreeOf, type Tree, type Znode } from '../ledger.ts';
 import { Fault } from '../rules.ts';
 import type { Scene } from '../scene.ts';
 import { requestBytesMax } from '../site/site.ts';
@@ -16,15 +16,26 @@ import {
 } from './subjects.ts';
 import { afterChange } from './undo.ts';
 
-/** A copy that succeeds is the source of one moment, without its ephemeral znodes. */
+/**
+ * A copy that succeeds is the source of one moment, without its ephemeral znodes. If the operator
+ * accepts changes, each znode is that of some moment, and writes to the source do not stop it.
+ */
 export async function copySubtree(scene: Scene): Promise<void> {
-  const { from, to, call, mayRefuse } = await drawTransfer(scene, 'copy', ['cp', '-r']);
+  const accepts = scene.draws.oneIn(4);
+  const { from, to, call, mayRefuse } = await (accepts
+    ? drawTransfer(scene, 'copy?acceptChanges&', ['cp', '-r', '-accept'])
+    : drawTransfer(scene, 'copy?', ['cp', '-r']));
   const step = await scene.perform({ call, changes: [to], busy: [from, from, to] });
-  if (checkOutcome(scene, 'cp', step, mayRefuse)) {
+  const otherEdits = step.otherEdits.filter(
+    (edit) => !(accepts && isWithin(edit.path, from) && !changesAcl(edit)),
+  );
+  if (checkOutcome(scene, 'cp', { ...step, otherEdits }, mayRefuse)) {
     const copy = writtenAt(scene, step, to);
     const sources = step.states.map((state) => lasting(subtreeOf(state, from)));
     const mayNarrow = isResettled(scene, from, to);
-    const flaw = slightest(sources.map((source) => flawOfCopy('cp', source, copy, mayNarrow)));
+    const flaw = accepts
+      ? flawOfMixedCopy(sources, copy, mayNarrow)
+      : slightest(sources.map((source) => flawOfCopy('cp', source, copy, mayNarrow)));
     if (flaw !== null) throw flaw.fault;
   }
   await afterChange(scene, 'cp', step);
@@ -32,7 +43,7 @@ export async function copySubtree(scene: Scene): Promise<void> {
 
 /** A move is one transaction, in which versions go on too. */
 export async function moveSubtree(scene: Scene): Promise<void> {
-  const { from, to, call, mayRefuse } = await drawTransfer(scene, 'move', ['mv']);
+  const { from, to, call, mayRefuse } = await drawTransfer(scene, 'move?', ['mv']);
   const source = subtreeOf(scene.tree, from);
   // Its create, its delete and its conditions take less than this besides its value.
   const bytes = source.values().reduce((sum, { value }) => sum + value.length + 500, 1000);
@@ -60,6 +71,24 @@ function flawOfCopy(name: string, source: Tree, copy: Tree, mayNarrow: boolean):
   );
 }
 
+/** Only a znode that was there all the time has to be in the copy. */
+function flawOfMixedCopy(sources: readonly Tree[], copy: Tree, mayNarrow: boolean): Flaw | null {
+  const [first = new Map<string, Znode>()] = sources;
+  const stable = [...first].filter(([rest, { czxid }]) =>
+    sources.every((source) => source.get(rest)?.czxid === czxid),
+  );
+  return gravest(
+    [...copy, ...stable].map(([rest]) =>
+      slightest(
+        sources.map((source) =>
+          flawOf('cp', `.${rest}`, [source.get(rest), copy.get(rest)], mayNarrow),
+        ),
+      ),
+    ),
+  );
+}
+
+/** @param route up to the parameters `from` and `to` */
 async function drawTransfer(
   scene: Scene,
   route: string,
@@ -68,7 +97,7 @@ async function drawTransfer(
   const from = await drawSubject(scene);
   const [to, operator]: [string, Operator] = [drawTarget(scene, from), drawOperator(scene)];
   const call = scene.draws.oneIn(3)
-    ? http(operator, `POST /${route}?${new URLSearchParams({ from, to }).toString()}`)
+    ? http(operator, `POST /${route}${new URLSearchParams({ from, to }).toString()}`)
     : shell(operator, [...words, from, to]);
   const mayRefuse =
     [from, to].some((root) => mayLackPermission(scene, operator, root)) ||

@@ -1,5 +1,5 @@
 /** The operator deletes a subtree. */
-import { childrenOf, subtreeOf } from '../ledger.ts';
+import { changesAcl, childrenOf, subtreeOf } from '../ledger.ts';
 import { Fault } from '../rules.ts';
 import type { Scene, Step } from '../scene.ts';
 import { http, shell, shellScript } from '../site/tools.ts';
@@ -34,7 +34,9 @@ export async function deleteTwice(scene: Scene): Promise<void> {
 }
 
 async function finish(scene: Scene, root: string, step: Step, mayRefuse: boolean): Promise<void> {
-  if (checkOutcome(scene, 'deleteall', step, mayRefuse) && scene.tree.has(root))
+  // A subtree in use can be deleted. Only a new child or a new ACL can stop that.
+  const otherEdits = step.otherEdits.filter((edit) => !edit.before || changesAcl(edit));
+  if (checkOutcome(scene, 'deleteall', { ...step, otherEdits }, mayRefuse) && scene.tree.has(root))
     throw new Fault('success', 'deleteall succeeds, but its subtree exists', root);
   await afterChange(scene, 'deleteall', step);
 }

@@ -47,14 +47,19 @@ export async function followHistory(scene: Scene): Promise<void> {
   await scene.noteOthers(`create ${root} for a worker`);
   const since = await applications.markTime();
   const deletions = new Map<string, Edit[]>();
+  const changeSetting = async (): Promise<void> => {
+    await worker.setData(`${root}/setting`, applications.newValue());
+    await scene.noteOthers('change a setting');
+  };
   for (const round of [0, 1]) {
+    if (round > 0) await changeSetting();
     await takeAndReleaseLocks(scene, worker, `${root}/locks`);
+    await changeSetting();
     const path = doomed[round];
     if (path !== undefined)
       deletions.set(path, await deleteRecursively(scene, worker, path, false));
-    await worker.setData(`${root}/setting`, applications.newValue());
-    await scene.noteOthers('change a setting');
   }
+  await changeSetting();
   await (doomed.length > 0 ? applications.zk : worker).delete(`${root}/jobs/job-1`);
   await scene.noteOthers('finish a job');
   const source = draws.oneIn(2) ? ['--source', scene.site.configurationFile] : [];

@@ -51,7 +51,14 @@ interface Export {
   readonly mayBeMasked: boolean;
 }
 
-type Flag = '' | 'overwrite' | 'open';
+/** The flags of an import in the shell and in the HTTP API. */
+const spellings = {
+  overwrite: ['-f', 'overwrite'],
+  open: ['-open', 'ignoreAcls'],
+  accept: ['-accept', 'acceptChanges'],
+} as const;
+
+type Flag = keyof typeof spellings | '';
 
 async function exportSubtree(scene: Scene): Promise<Export | null> {
   const root = await drawSubject(scene);
@@ -75,12 +82,14 @@ async function importExport(scene: Scene, saved: Export, to: string, flag: Flag)
       const old = state.get(root + rest);
       return old && !isSame(old, flag === 'overwrite' ? { ...now, value: old.value } : now);
     });
+  const accepts = states.length > 1 && !scene.draws.oneIn(4);
   const mayRefuse =
     saved.mayBeMasked ||
+    (states.length > 1 && !accepts) ||
     states.some((state) => mayNotFit(scene, state, root, to)) ||
     subtreeOf(scene.tree, to).entries().some(isInTheWay);
   const step = await scene.perform({
-    call: importCall(scene, saved.file, to, flag),
+    call: importCall(scene, saved.file, to, [flag, accepts ? 'accept' : '']),
     changes: [to],
     ...(flag === 'open' && { namedReaders: () => [...scene.site.users.keys()] }),
   });
@@ -88,15 +97,12 @@ async function importExport(scene: Scene, saved: Export, to: string, flag: Flag)
   await afterChange(scene, 'import', step);
 }
 
-function importCall({ draws }: Scene, file: string, path: string, flag: Flag): Call {
-  const [option, parameter] = {
-    '': [],
-    overwrite: ['-f', '&overwrite'],
-    open: ['-open', '&ignoreAcls'],
-  }[flag];
-  if (!draws.oneIn(3)) return shell('super', ['import', ...(option ? [option] : []), path, file]);
-  const request = `POST /import?${new URLSearchParams({ path }).toString()}${parameter ?? ''}`;
-  return http('super', request, readFileSync(file, 'utf8'));
+function importCall({ draws }: Scene, file: string, path: string, flags: readonly Flag[]): Call {
+  const given = flags.flatMap((flag) => (flag === '' ? [] : [spellings[flag]]));
+  if (!draws.oneIn(3))
+    return shell('super', ['import', ...given.map(([option]) => option), path, file]);
+  const query = [`path=${encodeURIComponent(path)}`, ...given.map(([, parameter]) => parameter)];
+  return http('super', `POST /import?${query.join('&')}`, readFileSync(file, 'utf8'));
 }
 
 function checkImport(scene: Scene, saved: Export, to: string, step: Step, flag: Flag): void {

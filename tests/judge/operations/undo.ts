@@ -18,7 +18,8 @@ export async function afterChange(scene: Scene, name: string, change: Step): Pro
   if (draws.oneIn(2)) await scene.tryQueue(change);
   if (change.edits.length === 0) return;
   if (change.answer.undos.length === 0) throw new Fault('undo', `${name} offers no undo`);
-  if (draws.oneIn(3)) {
+  // The journal of a stopped run keeps the same command from running again, so it does not wait.
+  if (draws.oneIn(3) && !isRollBack(change.answer.undos[0])) {
     scene.changes.push(change);
     return;
   }
@@ -41,7 +42,8 @@ export function sourceOptions({ site }: Scene): string[] {
 async function undoChange(scene: Scene, { answer, edits }: Step): Promise<void> {
   const undo = await runUndo(scene, answer.undos[0] ?? [], edits);
   checkUndo(scene, edits, undo);
-  if (scene.draws.oneIn(3)) await afterChange(scene, 'undo', undo.asChange);
+  if (scene.draws.oneIn(3) && !isRollBack(answer.undos[0]))
+    await afterChange(scene, 'undo', undo.asChange);
   else await scene.tryQueue(undo);
 }
 
@@ -70,7 +72,7 @@ export async function runUndo(
     await scene.perform({ call: command(words), changes: [], isCalm: true });
   const first = await scene.perform({ ...order, call: apply() });
   if (first.answer.isSuccess || !first.isCancelled) return { ...first, asChange: first };
-  const call = way === 'files' ? apply('--resume') : apply();
+  const call = way === 'files' && !isRollBack(offered) ? apply('--resume') : apply();
   const rest = await scene.perform({ ...order, call, isCalm: true });
   scene.count('undo finished after a cancel');
   const both = { ...rest, edits: [...first.edits, ...rest.edits] };
@@ -124,6 +126,10 @@ function checkReturned({ path, before }: Edit, now: Znode | undefined, isTouched
     throw new Fault('undo', 'an undo succeeds, but a znode is not as it was', details);
   if (before && now && !isTouched && (now.version < before.version || now.counter < before.counter))
     throw new Fault('numbers', 'a znode returns with a lower number', details);
+}
+
+function isRollBack(offered: readonly string[] = []): boolean {
+  return offered.includes('--roll-back');
 }
 
 function isRelated(one: string, other: string): boolean {

@@ -44,10 +44,19 @@ export function shellScript(operator: Operator, lines: readonly string[]): Call 
 
 /** Returns another command of `meerkat`, which the superuser runs. */
 export function command(words: readonly string[]): Call {
-  return inProcess('super', `meerkat ${words.join(' ')}`, async () => {
+  const call = inProcess('super', `meerkat ${words.join(' ')}`, async () => {
     await buildProgram().parseAsync(words, { from: 'user' });
     return Number(process.exitCode ?? 0);
   });
+  return {
+    ...call,
+    async run(site) {
+      const answer = await call.run(site);
+      if (!answer.output.includes('--roll-back to take')) return answer;
+      const same = words.filter((word) => !['--apply', '--resume', '--roll-back'].includes(word));
+      return { ...answer, undos: [[...same, '--roll-back']] };
+    },
+  };
 }
 
 /** Returns a request to the HTTP API. @param body an export as text, or else JSON */
@@ -61,7 +70,7 @@ export function http(operator: Operator, request: string, body?: string | object
     ...(method === 'DELETE' && { 'if-match': '*' }),
     ...(method === 'POST' && { 'content-type': `application/${isExport ? 'x-ndjson' : 'json'}` }),
   };
-  const content = isExport ? body : (JSON.stringify(body) ?? null);
+  const content = isExport ? body : method === 'POST' ? JSON.stringify(body ?? {}) : null;
   return {
     text: `${operator}: ${request} ${isExport ? '<export>' : (content ?? '')}`,
     async run({ adminUrl }) {
