@@ -16,7 +16,7 @@ ${Object.values(rules)
 
   --seed <n>     the first seed (1)
   --seeds <n>    their number (1 with --seed, otherwise 100)
-  --verbose      prints the steps of all seeds, and not only of the first with each kind of fault
+  --verbose      prints the steps of the seeds that pass too
 
 Exit status: 0 all rules were kept, 1 a seed has failed.
 `;
@@ -55,13 +55,12 @@ process.exitCode = passed === count ? 0 : 1;
 
 function report(seed: number, { lines, counts: reached, failure }: Outcome): void {
   for (const [name, number] of reached) counts.set(name, (counts.get(name) ?? 0) + number);
-  const kind = failure instanceof Fault ? failure.kind : `an unexpected ${failure?.name}`;
-  if (values.verbose || (failure !== null && !failedSeeds.has(kind)))
+  if (values.verbose || failure !== null)
     console.log(`Seed ${seed}, without the top of its paths:\n${lines.join('\n')}`);
   if (failure === null) return;
-  const text =
-    failure instanceof Fault ? `${failure.message}\n${rules[failure.rule]}` : failure.stack;
-  if (values.verbose || !failedSeeds.has(kind))
-    console.log(`FAULT: ${text}\nRepeat it with: npm run judge -- --seed ${seed}\n`);
+  const isFault = failure instanceof Fault;
+  console.log(`FAULT: ${isFault ? `${failure.message}\n${rules[failure.rule]}` : failure.stack}`);
+  console.log(`Repeat it with: npm run judge -- --seed ${seed}\n`);
+  const kind = isFault ? failure.kind : `an unexpected ${failure.name}`;
   failedSeeds.set(kind, [...(failedSeeds.get(kind) ?? []), seed]);
 }
