@@ -14,8 +14,8 @@ import { kilobytes, licenses, pageOptions } from './static-files.mjs';
 const folder = join(root, 'packages', 'console');
 
 /**
- * Leaves out uPlot's bars, steps, splines and legend, and its helpers for tables and time zones,
- * which the charts do not use. esbuild cannot tell that.
+ * Leaves out uPlot's bars, steps, splines, legend, scatter plots and scales that are not linear,
+ * and its helpers for tables and time zones. The charts use none, and esbuild cannot tell that.
  * @type {import('esbuild').Plugin}
  */
 const linesOnly = {
@@ -25,7 +25,9 @@ const linesOnly = {
       contents: readFileSync(path, 'utf8')
         .replace(/\(paths\.(bars|stepped|spline) += \w+\);/g, '')
         .replaceAll('if (showLegend', 'if (false')
-        .replace(/uPlot\.(join|tzDate) += \w+;/g, ''),
+        .replace(/\bmode == ([12])\b/g, (_, mode) => String(mode === '1'))
+        .replace(/\b(\w+\.)?distr == (2|3|4|100)\b|\bxScaleDistr == [234]\b/g, 'false')
+        .replace(/uPlot\.(join|tzDate|rangeLog|rangeAsinh) += \w+;/g, ''),
     })),
 };
 
