@@ -78,6 +78,7 @@ const seeds = [
   seed('GET /api/v1/watches?path=/zookeeper'),
   seed('GET /api/v1/history?seconds=60&ensemble'),
   seed('GET /api/v1/export?path=/zookeeper', ['Authorization: digest ann:secret']),
+  seed('GET /api/v1/past/export?path=/zookeeper&at=0x1', []),
   seed('PUT /api/v1/znodes/', [json, 'If-Match: *'], '{"data":"YQ==","encoding":"base64"}'),
   seed('POST /api/v1/undo', [json], '{"path":"/","apply":false,"raise":true}'),
   seed(

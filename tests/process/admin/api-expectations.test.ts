@@ -34,6 +34,34 @@ test('Meerkat-Expect binds a write to one znode', async (suite) => {
     assert.equal((await zk.exists('/a'))?.version, 1);
   });
 
+  await suite.test('a change of a subtree expects its root', async () => {
+    const path = await zk.create('/root');
+    for (const [method, route] of [
+      ['POST', 'import?path=/root&overwrite'],
+      ['POST', 'copy?from=/root&to=/copy'],
+      ['POST', 'move?from=/copy&to=/moved'],
+      ['DELETE', 'znodes/moved'],
+      ['DELETE', 'znodes/root?recursive'],
+    ] as const) {
+      for (const [aversion, status] of [
+        [1, 412],
+        [0, 200],
+      ]) {
+        const headers = { 'if-match': '*', 'meerkat-expect': `aversion=${aversion}` };
+        const body = {
+          body: '{"path":"/","data":"x"}',
+          headers: { ...headers, 'content-type': 'application/x-ndjson' },
+        };
+        const answer = await request(`${url}/api/v1/${route}`, {
+          method,
+          ...(method === 'POST' ? body : { headers }),
+        });
+        assert.equal(answer.status, status, `${route}: ${answer.text}`);
+      }
+    }
+    assert.equal(await zk.exists(path), null);
+  });
+
   await suite.test('a value that fills a plain request can be saved', async () => {
     await zk.create('/full');
     for (const [version, spareBytes] of [0, 41, 42].entries()) {

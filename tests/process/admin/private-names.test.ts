@@ -53,6 +53,7 @@ test('no answer of the admin server has a name below a private znode', async (t)
     `/changes/${change?.zxid}/${change?.index}`,
     '/export?path=/',
     '/export?path=/&skipUnreadable',
+    '/past/export?path=/&at=9999-01-02&skipUnreadable',
   ];
   const commands = ['dump', 'watches', 'watches_by_path'].map((name) => `/commands/${name}`);
   for (const path of [...commands, ...routes.map((route) => `/api/v1${route}`)]) {

@@ -108,7 +108,12 @@ async function assertShutOut(user: ApiUser): Promise<void> {
   const { mayRead, mayWrite, proved, superuser } = await user.get<SignInState>('/sign-in');
   assert.deepEqual([mayRead, mayWrite, proved, superuser], [false, false, false, false]);
   const znodes = ['', '?children', '?acl', 'missing'].map((rest) => `/znodes/${rest}`);
-  const past = ['/past', '/past/point?at=0x0', '/past/znodes/?at=0x0'];
+  const past = [
+    '/past',
+    '/past/point?at=0x0',
+    '/past/znodes/?at=0x0',
+    '/past/export?at=0x0&path=/',
+  ];
   for (const path of [
     ...znodes,
     ...past,

@@ -1,6 +1,7 @@
 import { type Static, Type } from 'typebox';
 import { Bound } from './changes.ts';
 import { HexId, nullable, Path, TimeMs } from './common.ts';
+import { ExportQuery } from './transfer.ts';
 import { AclEntry, ChildrenPage, Znode, ZnodeData, ZnodeQuery, ZnodeStat } from './znodes.ts';
 
 const unverifiedElection = Type.Optional(
@@ -33,6 +34,9 @@ export const PastZnodeQuery = Type.Object({
   ...Type.Omit(ZnodeQuery, ['acl']).properties,
 });
 export type PastZnodeQuery = Static<typeof PastZnodeQuery>;
+
+/** The parameters of `GET /past/export`. */
+export const PastExportQuery = Type.Object({ at: Bound, ...ExportQuery.properties });
 
 /** The answer to `GET /past/znodes/{path}`. Password hashes are replaced by `x`. */
 export const FormerZnode = Type.Object({

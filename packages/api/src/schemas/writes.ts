@@ -72,6 +72,7 @@ export const DeleteQuery = Type.Object(
     recursive: flag('Also deletes the descendants'),
     inParts: flag('With recursive: deletes any number of znodes'),
     dryRun: flag('Deletes nothing, and returns a preview'),
+    checkPermissions: flag('With dryRun: fails if the visitor may not delete all of it'),
     digest: shownDigest,
     message: changeMessage,
     acceptChanges,

@@ -62,7 +62,7 @@ export async function createRoutes(services: Services): Promise<Api> {
     writeRoutes(api, admin, sessions);
     new SubtreeRoutes(admin, { reader: tree, sessions, jobs }).add(api);
     changeRoutes(api, admin, log, authors, (...args) => past.ask('pastData', ...args));
-    pastRoutes(api, admin, log, past);
+    pastRoutes(api, admin, log, past, tree);
     new UndoRoutes(admin, { log, past, authors, sessions, jobs }).add(api);
     sessionRoutes(api, admin, new SessionLists(admin.main, open, ended));
     costRoutes(api, costs);

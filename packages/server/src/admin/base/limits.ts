@@ -1,5 +1,3 @@
-import { apiLimits } from '@meerkat/api/transfer';
-
 /** The limits of the admin thread. */
 export const adminLimits = {
   /** Size of the heap. A thread that needs more is replaced by a new one. */
@@ -119,10 +117,6 @@ export const adminLimits = {
   deletionAttemptsMax: 100,
   /** Time between two reports of the progress of an undo, ms. */
   progressMs: 100,
-  /** Length of the body of an import. */
-  importBytesMax: apiLimits.importBytesMax,
-  /** Number of znodes in an import. */
-  importZnodesMax: apiLimits.importZnodesMax,
   /** The start of an export that waits for failures: all of it for a subtree of configuration. */
   heldExportBytesMax: 1_048_576,
   /** Number of event streams. More are answered with 429. */
@@ -151,6 +145,8 @@ export const adminLimits = {
   logMatchesMax: 100_000,
   /** Estimated memory of the names of a past znode's children: about a million of them. */
   pastLevelBytesMax: 134_217_728,
+  /** Estimated memory of an exported past subtree: enough for the largest import over HTTP. */
+  pastSubtreeBytesMax: 67_108_864,
   /** Memory of the past znodes and names that are kept for further requests. */
   keptLevelsBytesMax: 16_777_216,
   /** Time between two looks for closed logs without an index, ms. */

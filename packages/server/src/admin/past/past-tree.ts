@@ -6,7 +6,9 @@ import {
 } from '@meerkat/api';
 import { encodeData } from '@meerkat/api/transfer';
 import { maskedEntry } from '@meerkat/engine';
-import { formatPerms, formatZxid, joinPaths } from '@meerkat/protocol';
+import { asZxid, formatPerms, formatZxid, joinPaths } from '@meerkat/protocol';
+import { isSuperuser } from '../access/visitor-access.ts';
+import { ApiError } from '../base/api-error.ts';
 import { adminLimits } from '../base/limits.ts';
 import { Sequence } from '../base/sequence.ts';
 import type { Visitor } from '../base/visitor.ts';
@@ -14,6 +16,7 @@ import type { ChangeFilter } from '../changes/change-filter.ts';
 import { pageOf } from '../znodes/children-page.ts';
 import { found, unreadable } from '../znodes/znode-errors.ts';
 import { type CommittedPoint, unverifiedField } from './committed-point.ts';
+import { type PastReads, pastSubtree } from './past-subtree.ts';
 import type { PastThread } from './past-thread.ts';
 import type { PastLevel } from './past-worker.ts';
 
@@ -73,6 +76,32 @@ export class PastTree {
       },
     );
     return { ...page, stats };
+  }
+
+  /**
+   * Returns the reads of the subtree at `root`, with the rights of a visitor.
+   *
+   * @throws ApiError NONODE, NOAUTH or TOOLARGE; TOOOLD if the files do not prove the state
+   */
+  async subtree(visitor: Visitor, root: string, point: CommittedPoint): Promise<PastReads> {
+    const { head, zxid } = point;
+    await this.#readable(visitor, root, point);
+    const subtree = await this.#past.ask('pastSubtree', root, zxid);
+    const { unverifiedElection } = unverifiedField(point, subtree);
+    if (unverifiedElection !== undefined) {
+      const message = `Cannot export that state: no digest shows whether transactions are missing before the election at ${unverifiedElection}.`;
+      throw new ApiError('TOOOLD', message, 'Ask another member.');
+    }
+    return pastSubtree(subtree.znodes, asZxid(zxid), {
+      seesHashes: isSuperuser(visitor),
+      visibilitiesOf: (paths) =>
+        this.#filter.ofZnodes(
+          visitor,
+          head,
+          paths.map((path) => [path, zxid]),
+          root,
+        ),
+    });
   }
 
   async #readable(visitor: Visitor, path: string, point: CommittedPoint): Promise<PastLevel> {

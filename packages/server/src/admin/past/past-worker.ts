@@ -7,10 +7,12 @@ import {
   type Level,
   levelsAt,
   observePhases,
+  type PastZnode,
   type Point,
   type ResolvedPoint,
   resolvePoint,
   SubtreeTooLargeError,
+  subtreeAt,
   type Value,
 } from '@meerkat/archive';
 import { DiskError } from '@meerkat/engine';
@@ -65,6 +67,17 @@ const answers = {
   async pastLevels(path: string, zxid: number): Promise<PastLevel[]> {
     const levels = await levelsAt(source, path, asZxid(zxid), adminLimits.pastLevelBytesMax);
     return levels.map((level) => ({ ...level, unverifiedZxid: files.unverifiedZxid }));
+  },
+
+  /** A subtree, with each parent before its children. */
+  async pastSubtree(path: string, zxid: number): Promise<{ znodes: PastZnode[] } & Verification> {
+    const options = { bytesMax: adminLimits.pastSubtreeBytesMax };
+    const subtree = await subtreeAt(source, path, asZxid(zxid), options).catch((error: unknown) => {
+      if (!(error instanceof SubtreeTooLargeError)) throw error;
+      const message = `Cannot export the past state of ${path}: it needs too much memory.`;
+      throw new ApiError('TOOLARGE', message, 'Export its children one by one.');
+    });
+    return { znodes: subtree.list(), unverifiedZxid: files.unverifiedZxid };
   },
 
   /** The data of a znode before a transaction; undefined if the files do not prove it. */

@@ -4,6 +4,7 @@ import {
   FormerChildrenPage,
   FormerZnode,
   isSet,
+  PastExportQuery,
   PastPoint,
   PastPointQuery,
   PastRange,
@@ -12,6 +13,7 @@ import {
 } from '@meerkat/api';
 import { listSnapshots, versionDirectory } from '@meerkat/engine';
 import { formatZxid } from '@meerkat/protocol';
+import { exportTree, noCounts } from '@meerkat/subtree';
 import { Type } from 'typebox';
 import { adminLimits } from '../base/limits.ts';
 import { Slots } from '../base/slots.ts';
@@ -20,17 +22,21 @@ import { ChangeFilter } from '../changes/change-filter.ts';
 import type { CommittedLog } from '../changes/committed-log.ts';
 import type { Admin } from '../channel/admin.ts';
 import type { Api } from '../http/api.ts';
+import { exportBody } from '../znodes/export-body.ts';
+import { download, linesType } from '../znodes/routes.ts';
+import type { TreeReader } from '../znodes/tree-reader.ts';
 import { validPath } from '../znodes/znode-errors.ts';
 import { committedPoint, pointOf, unverifiedField } from './committed-point.ts';
 import type { PastThread } from './past-thread.ts';
 import { PastTree } from './past-tree.ts';
 
-/** Adds `/past`, `/past/point` and `/past/znodes/{path}`. */
+/** Adds `/past`, `/past/point`, `/past/znodes/{path}` and `/past/export`. */
 export function pastRoutes(
   api: Api,
   { main, settings }: Admin,
   log: CommittedLog,
   past: PastThread,
+  reader: TreeReader,
 ): void {
   const tree = new PastTree(past, new ChangeFilter(main));
   const reads = new Slots(adminLimits.logSearchesMax, 'reads of past states');
@@ -57,6 +63,19 @@ export function pastRoutes(
       return tree.znode(visitor, path, point);
     }),
   );
+  api.get('/past/export', { schema: schemas.export, exposeHeadRoute: false }, (request, reply) => {
+    const { visitor, query } = request;
+    const path = validPath(query.path);
+    // The present tree tells whom the rules let read, so that an import adds no reader.
+    return reader.walk(visitor, reply.raw, async (present) => {
+      const reads = await admitted(visitor, async () =>
+        tree.subtree(visitor, path, await committedPoint(past, log, pointOf('at', query.at))),
+      );
+      const job = { counts: noCounts(), skipsUnreadable: isSet(query.skipUnreadable) };
+      const lines = await exportBody(exportTree({ ...present, ...reads }, path, job));
+      return download(reply, linesType, 'znodes.jsonl', lines);
+    });
+  });
 }
 
 async function oldestSnapshotMs(dataDir: string): Promise<number | null> {
@@ -76,6 +95,11 @@ const schemas = {
     summary: 'The last transaction at a zxid or time',
     querystring: PastPointQuery,
     response: { 200: PastPoint },
+  },
+  export: {
+    summary: 'A subtree as JSON lines, as it was at a zxid or time',
+    querystring: PastExportQuery,
+    produces: [linesType],
   },
   znode: {
     summary: 'A znode or its children, as they were at a zxid or time',

@@ -1,12 +1,14 @@
 /** Writes with the header `Meerkat-Expect`, which applies them only to the znode that it names. */
+import type { IncomingHttpHeaders } from 'node:http';
 import type { MultiOperation, Stat, ZooKeeper } from '@meerkat/client';
 import { assert, type Expectation, expectationSizes, parentOf } from '@meerkat/protocol';
 import { ApiError } from '../base/api-error.ts';
 
 /** Returns the condition of a validated header; undefined without one. */
-export function expectationOf(headers: { 'meerkat-expect'?: string }): Expectation | undefined {
-  const fields = headers['meerkat-expect']?.split(',').map((field) => field.trim().split('='));
-  return fields && Object.fromEntries(fields.map(([name = '', value]) => [name, Number(value)]));
+export function expectationOf(headers: IncomingHttpHeaders): Expectation | undefined {
+  const fields = headers['meerkat-expect']?.toString().split(',');
+  const pairs = fields?.map((field) => field.trim().split('='));
+  return pairs && Object.fromEntries(pairs.map(([name = '', value]) => [name, Number(value)]));
 }
 
 /** The bytes that a condition adds to a request: the two headers of a multi, and an expectation. */
@@ -56,22 +58,29 @@ export async function setExpected(
  *
  * @throws ApiError BADVERSION, and the errors of the client
  */
-export async function requireExpected(
-  zk: ZooKeeper,
-  path: string,
-  expect: Expectation | undefined,
-): Promise<void> {
-  if (expect === undefined) return;
+async function requireExpected(zk: ZooKeeper, path: string, expect: Expectation): Promise<void> {
   const [, { stat }] = await Promise.all([zk.sync(), zk.getAcl(path)]);
   requireStat(path, stat, expect);
 }
 
-/** @throws ApiError BADVERSION unless the stat meets `expect` */
-export function requireStat(path: string, stat: Stat, expect: Expectation): void {
+/**
+ * @param stat undefined if the znode is missing or unreadable
+ * @throws ApiError BADVERSION unless the stat meets `expect`
+ */
+export function requireStat(
+  path: string,
+  stat: Readonly<Record<'czxid' | 'aversion' | 'version', number | bigint>> | undefined,
+  expect: Expectation = {},
+): void {
   for (const [field, difference] of differences) {
-    if (expect[field] === undefined || expect[field] === Number(stat[field])) continue;
+    if (expect[field] === undefined || expect[field] === Number(stat?.[field])) continue;
     const hint = 'Nothing is written. Look at the znode again.';
-    throw new ApiError('BADVERSION', `${path} ${difference}.`, hint, { details: { path } });
+    throw new ApiError(
+      'BADVERSION',
+      `${path} ${stat ? difference : 'is gone, or unreadable'}.`,
+      hint,
+      { details: { path } },
+    );
   }
 }
 

@@ -1,4 +1,5 @@
 import { isUtf8 } from 'node:buffer';
+import { apiLimits } from '@meerkat/api';
 import {
   type ExportedZnode,
   ExportFormatError,
@@ -6,7 +7,6 @@ import {
   parseExport,
 } from '@meerkat/subtree';
 import { ApiError } from '../base/api-error.ts';
-import { adminLimits } from '../base/limits.ts';
 import { linesType } from '../znodes/routes.ts';
 
 /**
@@ -32,7 +32,7 @@ export function importedZnodes(body: unknown): {
 
 function* znodesOf(text: string): Generator<ExportedZnode, ExportGaps> {
   try {
-    return yield* parseExport(text, adminLimits.importZnodesMax);
+    return yield* parseExport(text, apiLimits.importZnodesMax);
   } catch (error) {
     if (!(error instanceof ExportFormatError)) throw error;
     const hint = 'Send a complete export. For a very large one, use import in meerkat shell.';

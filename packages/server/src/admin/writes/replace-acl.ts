@@ -22,7 +22,7 @@ export async function replaceAcl(
   grantedBy: (acl: Acl) => Promise<number>,
 ): Promise<Stat> {
   const [, { acl: stored, stat }] = await Promise.all([zk.sync(), zk.getAcl(path)]);
-  requireStat(path, stat, expect ?? {});
+  requireStat(path, stat, expect);
   if (version !== -1 && version !== stat.aversion)
     throw new BadVersionError({ action: 'set the ACL of', path });
   const acl = requireHashes(withHashes(aclOf(entries), stored), stored);

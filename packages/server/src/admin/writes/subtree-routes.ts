@@ -41,6 +41,7 @@ import { firstNames } from '../znodes/first-names.ts';
 import { linesType } from '../znodes/routes.ts';
 import type { TreeReader } from '../znodes/tree-reader.ts';
 import { found, validPath } from '../znodes/znode-errors.ts';
+import { expectationOf, requireStat } from './expected-znode.ts';
 import { importedZnodes } from './imported-znodes.ts';
 import { digests, hash, readRoot, ShownDigest } from './plan-digest.ts';
 import { changeField, conflictError, type Subject, stoppedError } from './stopped-error.ts';
@@ -76,7 +77,7 @@ export class SubtreeRoutes {
       if (isSet(query.dryRun)) return this.#previewDeletion(call, path, query);
       await onRequest(request);
       const version = expectedVersion(headers['if-match']);
-      if (isSet(query.recursive) || query.digest !== undefined)
+      if (isSet(query.recursive) || (query.digest ?? headers['meerkat-expect']) !== undefined)
         return this.#delete(call, path, query, version);
       await this.#parts.sessions.run(request, (zk) => zk.delete(path, { version }));
       return { deleted: 1 };
@@ -105,7 +106,7 @@ export class SubtreeRoutes {
     // In a scope of its own, because JSON of this length could fill the heap in one step.
     void api.register(async (scope: Api) => {
       scope.removeContentTypeParser('application/json');
-      const options = { schema: schemas.import, onRequest, bodyLimit: adminLimits.importBytesMax };
+      const options = { schema: schemas.import, onRequest, bodyLimit: apiLimits.importBytesMax };
       scope.post('/import', options, (request, reply) => {
         const { query } = request;
         const path = validPath(query.path);
@@ -123,15 +124,21 @@ export class SubtreeRoutes {
     });
   }
 
-  /**
-   * A preview needs no session, so the permissions to delete are checked only with the deletion.
-   */
+  /** Only `checkPermissions` needs a session, so a visitor that may not write gets a preview. */
   async #previewDeletion(call: Call, path: string, query: DeleteQuery): Promise<DeletePreview> {
     const total = await this.#deletedCount(call, path, query);
     const series = { plan: (tree: ReadableTree) => planDeletion(tree, path), digests, total };
-    const [root, planned] = await this.#read(call, async (tree) => {
-      return [await readRoot(tree, path), await previewSeries(tree, series)] as const;
-    });
+    const isChecked = isSet(query.checkPermissions);
+    if (isChecked) await requireWriter(this.#admin, call.request);
+    const { root, planned } = await (isChecked
+      ? this.#write(call, new Written('delete'), async (tree) => ({
+          root: await readRoot(tree, path),
+          planned: await checkSeries(tree, series, true),
+        }))
+      : this.#read(call, async (tree) => ({
+          root: await readRoot(tree, path),
+          planned: await previewSeries(tree, series),
+        })));
     const { preview } = planned;
     if (preview.conflicts[0] !== undefined) throw conflictError(preview.conflicts[0]);
     return {
@@ -152,11 +159,12 @@ export class SubtreeRoutes {
   ): Promise<Deleted> {
     const shown = query.digest === undefined ? undefined : new ShownDigest(query.digest);
     const acceptsChanges = isSet(query.recursive) && isSet(query.acceptChanges);
+    const expect = expectationOf(call.request.headers);
     const isUnconditional = shown === undefined || acceptsChanges;
     const options = {
       isUnconditional,
       rootVersion,
-      rootExpectation: acceptsChanges ? shown?.root : undefined,
+      rootExpectation: (acceptsChanges && shown?.root) || expect,
     };
     const series = {
       plan: (tree: LiveTree) => planDeletion(tree, path, options),
@@ -177,7 +185,9 @@ export class SubtreeRoutes {
           const [conflict] = checked.preview.conflicts;
           if (conflict?.code === ErrorCode.noNode && written.editCount > 0) break;
           if (conflict !== undefined) throw conflictError(conflict);
-          shown?.requireRoot(path, await readRoot(tree, path));
+          const root = await readRoot(tree, path);
+          requireStat(path, root, expect);
+          shown?.requireRoot(path, root);
           if (!isUnconditional) shown.requirePlans(checked.digest, checked, call.subject);
           const before = written.editCount;
           try {
@@ -227,6 +237,7 @@ export class SubtreeRoutes {
       const root = await readRoot(tree, subject.path);
       const report = reportOf(preview, ShownDigest.format(plans, checked, root));
       if (isDryRun) return report;
+      requireStat(subject.path, root, expectationOf(call.request.headers));
       const [first] = preview.conflicts;
       if (first?.code !== undefined && first.name === undefined) throw conflictError(first);
       if (first !== undefined) throw refusedReport(first, report);
@@ -279,7 +290,13 @@ interface Call {
 
 const outdatedCodes: readonly ErrorCode[] = [ErrorCode.noNode, ErrorCode.notEmpty];
 
-const transfer = { querystring: CopyQuery, headers: JobHeaders, response: { 200: ImportReport } };
+/** `Meerkat-Expect` describes the root: of the source, or of the target of an import. */
+const headers = Type.Object({
+  ...Type.Pick(Conditions, ['meerkat-expect']).properties,
+  ...JobHeaders.properties,
+});
+
+const transfer = { querystring: CopyQuery, headers, response: { 200: ImportReport } };
 
 const schemas = {
   delete: {
@@ -288,7 +305,7 @@ const schemas = {
     querystring: DeleteQuery,
     headers: Type.Object({
       ...Type.Pick(Conditions, ['if-match']).properties,
-      ...JobHeaders.properties,
+      ...headers.properties,
     }),
     response: { 200: Type.Union([Deleted, DeletePreview]) },
   },

@@ -97,7 +97,12 @@ async function childrenPage(
 }
 
 /** Sends data of clients so that no browser displays it. Resolves at the end of the response. */
-function download(reply: FastifyReply, type: string, name: string, body: unknown): Promise<void> {
+export function download(
+  reply: FastifyReply,
+  type: string,
+  name: string,
+  body: unknown,
+): Promise<void> {
   reply.type(type).header('Content-Disposition', `attachment; filename="${name}"`).send(body);
   return responseEnd(reply.raw);
 }
