@@ -5,8 +5,10 @@ import { limits } from './base/limits.ts';
 import { route } from './base/navigation.ts';
 import { useStore } from './base/store.ts';
 import { ChangesScreen } from './changes/changes-screen.tsx';
+import { UndoDialog } from './changes/undo-dialog.tsx';
 import { ClientsScreen } from './clients/clients-screen.tsx';
 import { Visit } from './data/access.ts';
+import { undoTarget } from './data/undo-target.ts';
 import { type Query, useQuery } from './data/use-query.ts';
 import { Frame } from './frame/frame.tsx';
 import { language, t } from './language/translate.ts';
@@ -32,8 +34,17 @@ export function App() {
         <CurrentScreen key={screen} cluster={cluster} />
       </Frame>
       <LateOutcomeDialog />
+      <OpenUndo />
     </Visit>
   );
+}
+
+function OpenUndo() {
+  const target = useStore(undoTarget);
+  const close = () => undoTarget.set(undefined);
+  // Like the dialogs of a screen, it ends when the user leaves that.
+  useLayoutEffect(() => close, [route.value.screen]);
+  return target ? <UndoDialog key={target} target={target} onClose={close} /> : null;
 }
 
 function CurrentScreen({ cluster }: { cluster: Query<Cluster> }) {

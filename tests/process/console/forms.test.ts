@@ -3,7 +3,7 @@ import { apiLimits } from '@meerkat/api';
 import { creatorAllAcl, readAcl } from '@meerkat/client';
 import { startAdminServer } from '../../support/admin/admin-servers.ts';
 import { answerDialog, button, openPage, see } from '../../support/browser.ts';
-import { untilOpen, visit } from '../../support/console/console-page.ts';
+import { visit } from '../../support/console/console-page.ts';
 import { connectFrom } from '../../support/console/sample-data.ts';
 import {
   closeDialog,
@@ -89,14 +89,14 @@ peerTest('the forms of the tree speak to their user', ['chromium'], async (suite
     await see(page, 'with a blank');
   });
 
-  await suite.test('a user who may only read cannot begin a deletion or a move', async () => {
-    await zk.create('/shelf/book', '', { parents: 'persistent' });
-    await zk.setAcl('/shelf', [...readAcl, ...creatorAllAcl]);
-    for (const path of ['/shelf', '/shelf/book']) {
-      await visit(page, `tree?path=${path}`);
-      await untilOpen(page, path);
-      for (const name of ['Delete', 'Move'])
-        await page.getByRole('button', { name, exact: true, disabled: true }).waitFor();
+  await suite.test('a user who may only read is refused before the confirmation', async () => {
+    await zk.create('/library/shelf/book', '', { parents: 'persistent' });
+    await zk.setAcl('/library/shelf', [...readAcl, ...creatorAllAcl]);
+    for (const path of ['/library', '/library/shelf/book']) {
+      await openAction(page, path, 'Delete');
+      await see(dialog, 'You have no permission.');
+      assert.equal(await dialog.getByRole('textbox').count(), 0);
+      await closeDialog(dialog);
     }
   });
 

@@ -32,10 +32,11 @@ peerTest('a change in the console does what its preview said', ['chromium'], asy
   const outdated = 'The znodes have changed since the preview, so nothing is written.';
 
   await suite.test('a deletion whose last write is forbidden deletes nothing', async () => {
-    // The console cannot read this parent, so only the server knows its permissions.
-    await zk.create('/prod', '', { acl: creatorAllAcl });
+    await zk.create('/prod');
     await createTasks(zk, '/prod/q', 3000);
-    await confirmDeletion(await openAction(page, '/prod/q', 'Delete'));
+    await see(await openAction(page, '/prod/q', 'Delete'), 'This deletes 3,001 znodes');
+    await zk.setAcl('/prod', [...readAcl, ...creatorAllAcl]);
+    await confirmDeletion(dialog);
     await see(dialog, /You have no permission.*Nothing is written/);
     assert.equal(await childCountOf('/prod/q'), 3000);
     await closeDialog(dialog);
@@ -160,8 +161,7 @@ peerTest('a change in the console does what its preview said', ['chromium'], asy
       await button(dialog, 'Move').click();
       await untilOpen(page, to);
       await visit(page, `changes?path=${side === 'source' ? from : to}`);
-      if (side === 'target') await row(page, `${to}/a`).getByRole('button').click();
-      await button(page, 'Undo').click();
+      await button(row(page, 'move'), 'Undo').click();
       await undoMove(from, to);
     });
   }

@@ -40,8 +40,8 @@ peerTest(
     await suite.test('an ACL that has changed meanwhile is not replaced', async () => {
       await button(page, 'Edit the ACL').click();
       await zk.setAcl('/app', aclFor('ann:a'));
-      await button(dialog, 'Save').click();
-      await see(dialog, 'The ACL has changed meanwhile.');
+      await see(dialog, '/app has another ACL now.');
+      assert.equal(await button(dialog, 'Save').isDisabled(), true);
       await button(dialog, 'Cancel').click();
       await row(page, 'digest:bob').waitFor({ state: 'detached' });
     });

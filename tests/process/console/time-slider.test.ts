@@ -1,4 +1,5 @@
 import assert from 'node:assert/strict';
+import { readFile } from 'node:fs/promises';
 import { gzipSync } from 'node:zlib';
 import { startAdminServer } from '../../support/admin/admin-servers.ts';
 import { button, openPage, row, see } from '../../support/browser.ts';
@@ -27,6 +28,15 @@ peerTest('the console shows the tree of the past', ['chromium'], async (suite) =
     assert.equal(await button(page, 'Edit').count(), 0);
     await button(page, 'One change back').click();
     await see(page, 'first rates');
+  });
+
+  await suite.test('an earlier state is exported', async () => {
+    const [file] = await Promise.all([
+      page.waitForEvent('download'),
+      button(page, 'Export').click(),
+    ]);
+    assert.match(await readFile(await file.path(), 'utf8'), /"data":"first rates"/);
+    await see(page, 'Exported 1 znode.');
   });
 
   await suite.test('the time stays while the user browses, until the return to now', async () => {

@@ -44,7 +44,7 @@ peerTest('the console undoes changes', ['chromium'], async (suite) => {
     await page.getByRole('heading', { name: root, exact: true }).waitFor();
     assert.equal((await zk.getChildren(root)).length, 150);
     await visit(page, 'changes');
-    await see(row(page, `${root}/99`).first(), 'digest:super (superuser)');
+    await see(row(page, `create ${root} and 150 below it`), 'digest:super (superuser)');
   });
 
   await suite.test('a value that has changed since the preview is kept', async () => {
@@ -52,7 +52,7 @@ peerTest('the console undoes changes', ['chromium'], async (suite) => {
     await zk.setData('/config', '{"max":4000,"level":1}');
     await visit(page, 'changes?path=/config');
     await row(page, '/config').filter({ hasText: 'set' }).getByRole('button').click();
-    await button(page, 'Undo').click();
+    await button(page.getByRole('table'), 'Undo').click();
     await see(dialog, 'This restores the earlier data or ACL of 1 znode.');
     await zk.setData('/config', '{"max":4000,"level":2}');
     await button(dialog, 'Undo').click();
@@ -67,7 +67,7 @@ peerTest('the console undoes changes', ['chromium'], async (suite) => {
   await suite.test('the undo of an undo warns that the wrong value returns', async () => {
     await visit(page, 'changes?path=/config');
     await row(page, 'digest:super').getByRole('button').click();
-    await button(page, 'Undo').click();
+    await button(page.getByRole('table'), 'Undo').click();
     await see(dialog, /This change has already taken back 0x/);
     await button(dialog, 'Cancel').click();
   });

@@ -13,6 +13,7 @@ import { useQuery } from '../data/use-query.ts';
 import { t } from '../language/translate.ts';
 import { Failure } from '../widgets/failure.tsx';
 import { Loaded } from '../widgets/loaded.tsx';
+import { Prose } from '../widgets/values.tsx';
 
 /** The data or the ACL before and after a change, and links to the tree of those times. */
 export function ChangeDifference({
@@ -28,7 +29,7 @@ export function ChangeDifference({
     <div class="stack">
       {folded ? (
         <p class="muted">
-          {t('One session deleted these znodes, from {from} to {to}.', { from, to: zxid })}
+          <Prose text={t('The id of this change is `{change}`.', folded)} />
         </p>
       ) : change.type === 'setAcl' ? (
         <AclDifference {...change} />

@@ -1,10 +1,10 @@
 import type { Change, ChangesPage, Folded } from '@meerkat/api';
 import { usersText } from '@meerkat/api/text';
-import type { ComponentChildren } from 'preact';
-import { useState } from 'preact/hooks';
+import { useContext } from 'preact/hooks';
 import { limits } from '../base/limits.ts';
 import { route, setParameters } from '../base/navigation.ts';
 import { type Parameters, withQuery } from '../base/route.ts';
+import { Visit } from '../data/access.ts';
 import { useQuery } from '../data/use-query.ts';
 import { formatBytes, unknown } from '../language/format.ts';
 import { language, t } from '../language/translate.ts';
@@ -12,11 +12,11 @@ import { Disclosure } from '../widgets/buttons.tsx';
 import { Pager } from '../widgets/fields.tsx';
 import { Empty, NoMatch } from '../widgets/layout.tsx';
 import { Loaded } from '../widgets/loaded.tsx';
-import { Badge } from '../widgets/status.tsx';
+import { Badge, Notice } from '../widgets/status.tsx';
 import { type Column, Table } from '../widgets/table.tsx';
+import { UndoButton } from '../widgets/undo-button.tsx';
 import { PathLink, SessionLink, Time } from '../widgets/values.tsx';
 import { ChangeDifference } from './change-difference.tsx';
-import { UndoButton, UndoDialog } from './undo-dialog.tsx';
 
 /** The name and the look of each type of change. */
 export const operations = {
@@ -36,16 +36,13 @@ export function ChangeList({ filter, version }: { filter: Parameters; version: u
     limit: limits.rowsPerPage,
   });
   const query = useQuery<ChangesPage>(url, undefined, version);
-  // The dialog outlives its row, which newer changes can push off the page.
-  const [undone, setUndone] = useState<Change>();
-  const undoButton = (change: Change) =>
-    change.cause === 'request' && <UndoButton onClick={() => setUndone(change)} />;
+  const { visitor } = useContext(Visit);
   const content = ({ changes, next }: ChangesPage) => {
     if (changes.length > 0) {
       return (
         <Table
           label={t('Changes')}
-          columns={columns(!filter.exact, undoButton)}
+          columns={columns(!filter.exact)}
           rows={changes}
           keyOf={idOf}
           detailOf={(change) =>
@@ -65,42 +62,44 @@ export function ChangeList({ filter, version }: { filter: Parameters; version: u
     );
   };
   return (
-    <>
-      <Loaded query={query}>
-        {(data) => (
-          <div class="stack">
-            <div class="card">{content(data)}</div>
-            <Pager next={data.next} />
-          </div>
-        )}
-      </Loaded>
-      {undone && <UndoDialog change={undone} onClose={() => setUndone(undefined)} />}
-    </>
+    <Loaded query={query}>
+      {(data) => (
+        <div class="stack">
+          {visitor?.superuser === false && <HiddenRows />}
+          <div class="card">{content(data)}</div>
+          <Pager next={data.next} />
+        </div>
+      )}
+    </Loaded>
   );
 }
 
-function columns(
-  withPath: boolean,
-  undoButton: (change: Change) => ComponentChildren,
-): Column<Change>[] {
-  const path: Column<Change> = {
-    title: t('Path'),
-    kind: 'wide',
-    cell: (one) =>
-      one.folded ? (
-        <div class="controls">
-          <FoldedPath {...one.folded} />
-          {undoButton(one)}
-        </div>
-      ) : (
-        <PathLink path={one.path} />
-      ),
-  };
+/** The server does not tell whether it has left something out, since that is a secret too. */
+function HiddenRows() {
+  return (
+    <Notice tone="info">
+      {t(
+        'Changes of znodes that you may not read are hidden. So are those whose ACL this member no longer knows, as after its restart. A superuser sees all.',
+      )}
+    </Notice>
+  );
+}
+
+function undoButton(row: Change) {
+  return row.cause === 'request' && <UndoButton target={{ row }} />;
+}
+
+function columns(withPath: boolean): Column<Change>[] {
+  const path: Column<Change> = { title: t('Path'), kind: 'wide', cell: subject };
   return [
     { title: t('Time'), cell: time },
     { title: t('Operation'), cell: operation },
     ...(withPath ? [path] : []),
-    { title: t('Size'), kind: 'number', cell: ({ size }) => formatBytes(size) },
+    {
+      title: t('Size'),
+      kind: 'number',
+      cell: ({ size, folded }) => formatBytes(folded ? null : size),
+    },
     { title: t('User'), cell: ({ users }) => usersText(users, language.value) || unknown },
     { title: t('Address'), cell: ({ address }) => address ?? unknown },
     {
@@ -112,16 +111,37 @@ function columns(
   ];
 }
 
-function FoldedPath({ path, descendants: count, withRoot }: Folded) {
+function subject(change: Change) {
+  const { folded, tag } = change;
+  const hasVerbs = tag !== undefined && tag.kind !== 'delete';
   return (
-    <span>
+    <div class="controls">
+      <div>
+        {folded?.effects.map((effect) => (
+          <Effect key={effect.type} {...effect} hasVerb={hasVerbs} />
+        )) ?? <Effect {...change} withRoot count={1} hasVerb={hasVerbs} />}
+        {tag?.message && <q class="muted">{tag.message}</q>}
+      </div>
+      {folded && undoButton(change)}
+    </div>
+  );
+}
+
+function Effect(props: Folded['effects'][number] & { hasVerb: boolean }) {
+  const { type, path, withRoot, hasVerb } = props;
+  const count = props.count - Number(withRoot);
+  return (
+    <div>
+      {hasVerb && <span class="muted">{t(operations[type].text)} </span>}
       <PathLink path={path} />{' '}
-      <span class="muted">
-        {withRoot
-          ? t('and {count} below it', { count })
-          : t('{count} {count|znode|znodes} below it', { count })}
-      </span>
-    </span>
+      {count > 0 && (
+        <span class="muted">
+          {withRoot
+            ? t('and {count} below it', { count })
+            : t('{count} {count|znode|znodes} below it', { count })}
+        </span>
+      )}
+    </div>
   );
 }
 
@@ -137,7 +157,8 @@ function time(change: Change) {
   );
 }
 
-function operation({ type, cause }: Change) {
+function operation({ type, cause, tag }: Change) {
+  if (tag && tag.kind !== 'delete') return <Badge tone="info">{t(tag.kind)}</Badge>;
   const { text, ...look } = operations[type];
   return <Badge {...look}>{cause === 'sessionEnd' ? t('session ended') : t(text)}</Badge>;
 }

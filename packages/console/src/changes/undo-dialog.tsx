@@ -1,137 +1,115 @@
-import type { Change, ChangesPage, UndoBody, UndoReport } from '@meerkat/api';
+import type { UndoReport } from '@meerkat/api';
 import { paragraph } from '@meerkat/api/text';
-import { isInSubtree, parentOf } from '@meerkat/protocol';
-import { useContext, useEffect, useState } from 'preact/hooks';
+import { parentOf } from '@meerkat/protocol';
+import { useEffect, useState } from 'preact/hooks';
+import { useServerNow } from '../base/clock.ts';
 import { limits } from '../base/limits.ts';
 import { navigate } from '../base/navigation.ts';
-import { linkTo, withQuery } from '../base/route.ts';
+import { linkTo } from '../base/route.ts';
 import { Code } from '../content/code.tsx';
-import { useWriteButton, Visit } from '../data/access.ts';
 import { failConfirmed, type Job } from '../data/job.ts';
-import { getJson, RequestError, send, znodeUrl } from '../data/request.ts';
+import type { RequestError } from '../data/request.ts';
+import type { UndoTarget } from '../data/undo-target.ts';
 import { useAction } from '../data/use-action.ts';
+import { formatMoment } from '../language/format.ts';
 import { language, t } from '../language/translate.ts';
-import { Button } from '../widgets/buttons.tsx';
+import { Choice } from '../widgets/buttons.tsx';
 import { WriteDialog } from '../widgets/dialog.tsx';
 import { Failure } from '../widgets/failure.tsx';
 import { InexactNotice } from '../widgets/inexact-notice.tsx';
 import { Progress } from '../widgets/job-progress.tsx';
 import { Notice } from '../widgets/status.tsx';
-
-/** Opens the dialog, or says why the visitor cannot undo. */
-export function UndoButton({ onClick }: { onClick: () => void }) {
-  const { visitor } = useContext(Visit);
-  const write = useWriteButton();
-  const mayUndo = visitor?.superuser || visitor?.writes !== 'proved';
-  const state = mayUndo ? write : { disabled: true, label: t('To undo, sign in as a superuser.') };
-  return (
-    <Button {...state} onClick={onClick}>
-      {t('Undo')}
-    </Button>
-  );
-}
+import { askUndo, type Planned, planRow, type Reading, rootOf } from './plan-undo.ts';
 
 /** Takes a change back, after the user has seen the plan. Then it shows the znode. */
-export function UndoDialog({ change, onClose }: { change: Change; onClose: () => void }) {
-  const [subject, setSubject] = useState<Subject>({ change });
-  const { path } = subject.change.folded ?? subject.change;
-  const ask = (job: Job, body: UndoBody) => send<UndoReport>('POST', '/undo', body, job.headers());
-  const [report, setReport] = useState<UndoReport>();
+export function UndoDialog({ target, onClose }: { target: UndoTarget; onClose: () => void }) {
+  const [{ report, readings, whole, missing }, setPlanned] = useState<Planned>({});
+  const [reading, setReading] = useState<Reading>();
+  const shownPath = 'row' in target ? rootOf(target.row) : target.path;
+  const path = whole ? rootOf(whole) : shownPath;
   const planning = useAction();
-  const plan = () =>
+  const plan = (chosen: Reading | undefined) =>
     planning.run(async (job) => {
-      const next = await subjectOf(change);
-      setSubject(next);
-      setReport(await ask(job, await selectionOf(next.change)));
+      setReading(chosen);
+      setPlanned((old) => ({ ...old, report: undefined }));
+      const planned = await planOf(target, chosen, job);
+      setPlanned((old) => ({ ...old, ...planned }));
     });
-  useEffect(plan, []);
-  const undo = async (shown: UndoReport, job: Job) => {
-    const { selection, digest } = shown;
-    const result = await ask(job, { ...selection, apply: true, digest }).catch((error: unknown) =>
-      failConfirmed(error, () => {
-        setReport(undefined);
-        plan();
-      }),
+  useEffect(() => plan(undefined), []);
+  const undo = async ({ selection, digest }: UndoReport, job: Job) => {
+    const { change } = await askUndo({ ...selection, apply: true, digest }, job).catch(
+      (error: RequestError) => failConfirmed(error, () => plan(reading)),
     );
-    if (result.conflicts.length > 0) return setReport(result);
-    job.onWritten();
+    job.onWritten({ text: t('The change is undone.'), change });
     onClose();
-    navigate(linkTo('tree', { path: change.type === 'create' ? parentOf(path) : path }));
+    if (path === undefined) return;
+    const isGone = report?.plan.edits.some((edit) => edit.type === 'delete' && edit.path === path);
+    navigate(linkTo('tree', { path: isGone ? parentOf(path) : path }));
   };
   return (
     <WriteDialog
-      title={t('Undo the change of {path}', { path })}
+      title={path === undefined ? t('Undo') : t('Undo the change of {path}', { path })}
       submitText={t('Undo')}
       isDangerous={Boolean(report?.plan.counts.delete) || report?.repeats !== undefined}
       canSubmit={report !== undefined && report.conflicts.length === 0 && report.plan.parts > 0}
       onSubmit={async (job) => report && undo(report, job)}
       onClose={onClose}
     >
-      <Failure error={planning.error} />
-      {planning.isRunning && <div class="placeholder" />}
-      <Progress action={planning} />
-      {subject.change !== change && (
+      {whole && (
         <Notice tone="info">
           {t('{part} was deleted with {path}, and can only return with it.', {
-            part: (change.folded ?? change).path,
-            path,
+            part: shownPath ?? '',
+            path: rootOf(whole),
           })}
         </Notice>
       )}
+      {readings && <Readings readings={readings} chosen={reading} onChoose={plan} />}
+      <Failure error={planning.error} />
+      {planning.isRunning && <div class="placeholder" />}
+      <Progress action={planning} />
       {report && report.conflicts.length === 0 && <Plan {...report} />}
       {report && report.conflicts.length > 0 && (
-        <Conflicts {...report} missing={subject.missing} onLeave={onClose} />
+        <Conflicts {...report} missing={missing} onLeave={onClose} />
       )}
     </WriteDialog>
   );
 }
 
-/** The change that a press on Undo takes back. */
-interface Subject {
-  readonly change: Change;
-  /** The highest ancestor that a later change has deleted. */
-  readonly missing?: string;
+async function planOf(
+  target: UndoTarget,
+  reading: Reading | undefined,
+  job: Job,
+): Promise<Planned> {
+  if (reading)
+    return { report: await askUndo({ change: reading.change, path: reading.path }, job) };
+  if ('row' in target) return planRow(target.row, job);
+  return { report: await askUndo({ change: target.change }, job) };
 }
 
-/** The changes of a subtree can show only a part of the deletion of an ancestor. */
-async function subjectOf(change: Change): Promise<Subject> {
-  const missing = await highestMissing(parentOf((change.folded ?? change).path));
-  if (missing === undefined) return { change };
-  const url = withQuery('/changes', { path: missing, fold: true, only: 'delete', limit: 1 });
-  const [deletion] = (await getJson<ChangesPage>(url)).changes;
-  const isPart =
-    change.type === 'delete' &&
-    deletion?.folded?.path === missing &&
-    deletion.session === change.session &&
-    BigInt(deletion.folded.from) <= BigInt(change.zxid);
-  return isPart ? { change: deletion } : { change, missing };
-}
-
-async function highestMissing(path: string): Promise<string | undefined> {
-  if (path === '/') return undefined;
-  const error = await getJson(znodeUrl(path, { acl: true })).then(() => undefined, RequestError.of);
-  return error?.body.code === 'NONODE'
-    ? ((await highestMissing(parentOf(path))) ?? path)
-    : undefined;
-}
-
-/** One transaction goes back as a whole, so a move leaves no copy. */
-async function selectionOf({ zxid: to, session, folded, ...change }: Change): Promise<UndoBody> {
-  const { path, from } = folded ?? { path: change.path, from: to };
-  const [limited, whole] = [
-    { path, from, to, session },
-    { from: to, to, session },
-  ];
-  // The rules need their path.
-  if (isInSubtree(path, '/zookeeper')) return limited;
-  const countOf = async (only?: 'create') => {
-    const url = withQuery('/changes', { from: to, to, only, limit: 2 });
-    return (await getJson<ChangesPage>(url)).changes.length;
-  };
-  // The row of a move also has the deletions that its session has made there before.
-  if (from !== to) return (await countOf('create')) > 0 ? whole : limited;
-  // Only with a path does the server tell whether a change is itself an undo.
-  return (await countOf()) === 1 ? limited : whole;
+function Readings(props: {
+  readings: readonly Reading[];
+  chosen: Reading | undefined;
+  onChoose: (reading: Reading | undefined) => void;
+}) {
+  const { readings, chosen, onChoose } = props;
+  const nowMs = useServerNow();
+  const textOf = ({ count, time }: Reading) =>
+    t('{count} {count|znode|znodes} since {time}', { count, time: formatMoment(time, nowMs) });
+  return (
+    <>
+      <Notice tone={chosen ? 'info' : 'warning'}>
+        {t(
+          'This session had deleted other znodes here before. The log does not tell whether they belong to this deletion. Choose what returns.',
+        )}
+      </Notice>
+      <Choice
+        label={t('What returns')}
+        value={chosen?.change ?? ''}
+        options={readings.map((each) => [each.change, textOf(each)])}
+        onChange={(id) => onChoose(readings.find(({ change }) => change === id))}
+      />
+    </>
+  );
 }
 
 function Conflicts(props: UndoReport & { missing: string | undefined; onLeave: () => void }) {

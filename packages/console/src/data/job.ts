@@ -12,6 +12,10 @@ export interface WrittenChange {
   readonly text: string;
   /** In what way the result is not that of the preview. */
   readonly warning?: string | undefined;
+  /** Its id, unless it had nothing to write. */
+  readonly change: string | undefined;
+  /** The znode to open after its undo. */
+  readonly path?: string;
 }
 
 /** The last such change of this window, until the user closes its notice. */
@@ -55,7 +59,7 @@ export class Job {
   }
 
   /** Tells the user that a change is complete, with a dialog if that is in spite of Cancel. */
-  onWritten(change?: WrittenChange): void {
+  onWritten(change: WrittenChange): void {
     lastChange.set(change);
     if (this.#stop === 'cancelled') lateOutcome.set('complete');
   }

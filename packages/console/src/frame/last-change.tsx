@@ -3,22 +3,24 @@ import { lastChange } from '../data/job.ts';
 import { t } from '../language/translate.ts';
 import { Button } from '../widgets/buttons.tsx';
 import { Notice } from '../widgets/status.tsx';
+import { UndoButton } from '../widgets/undo-button.tsx';
 import { Prose } from '../widgets/values.tsx';
 
-/** Says what the last change of a subtree in this window has written. */
+/** Says what the last change of a subtree in this window has written, and offers its undo. */
 export function LastChange() {
   const last = useStore(lastChange);
   if (last === undefined) return null;
-  const { text, warning } = last;
+  const { text, warning, change, path } = last;
   const actions = (
-    <div class="controls">
+    <>
+      {change && <UndoButton target={{ change, path }} />}
       <Button
         look="quiet"
         icon="close"
         label={t('Close')}
         onClick={() => lastChange.set(undefined)}
       />
-    </div>
+    </>
   );
   return (
     <Notice tone={warning ? 'warning' : 'ok'} isAlert={Boolean(warning)} action={actions}>

@@ -13,8 +13,11 @@ export const pastTexts = {
     '该节点此后的每个 ACL 都必须授予你读权限。如果此成员已不掌握其中某些 ACL，则只有超级用户可以读取。',
   'and {count} below it': '及其下 {count} 个节点',
   '{count} {count|znode|znodes} below it': '其下 {count} 个节点',
-  'One session deleted these znodes, from {from} to {to}.':
-    '这些节点由同一个会话删除，从 {from} 到 {to}。',
+  'The id of this change is `{change}`.': '此变更的 ID 是 `{change}`。',
+  copy: '复制',
+  move: '移动',
+  import: '导入',
+  undo: '撤销',
   Undo: '撤销',
   'Undo the change of {path}': '撤销 {path} 的变更',
   'To undo, sign in as a superuser.': '如需撤销，请以超级用户身份登录。',
@@ -40,4 +43,12 @@ export const pastTexts = {
     '需要 {count} 个事务，因此客户端可能看到部分结果。',
   'This is only a part of a deletion in {path}.': '这只是 {path} 中一次删除的一部分。',
   'This member has no earlier change of `{path}`.': '此成员没有 `{path}` 更早的变更。',
+  'The change is undone.': '变更已撤销。',
+  'What returns': '要恢复的内容',
+  '{count} {count|znode|znodes} since {time}': '自 {time} 起的 {count} 个节点',
+  'This session had deleted other znodes here before. The log does not tell whether they belong to this deletion. Choose what returns.':
+    '此会话之前还在这里删除过其他节点。从日志无法判断它们是否属于这次删除。请选择要恢复的内容。',
+  'Changes of znodes that you may not read are hidden. So are those whose ACL this member no longer knows, as after its restart. A superuser sees all.':
+    '你无权读取的节点，其变更不会显示。此成员已不掌握其 ACL 的节点（例如重启之后）也是如此。超级用户可以看到全部变更。',
+  'Undo this part': '撤销这一部分',
 };

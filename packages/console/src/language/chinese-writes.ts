@@ -49,4 +49,5 @@ export const writeTexts = {
   'Nothing is saved: you cannot read {unreadable} {unreadable|subtree|subtrees}.':
     '未保存任何内容：你无权读取 {unreadable} 个子树。',
   'Save the rest': '保存其余部分',
+  'The znode is now:': '该节点现在的状态：',
 };

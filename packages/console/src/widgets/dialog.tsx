@@ -3,6 +3,7 @@ import { useEffect, useLayoutEffect, useRef, useState } from 'preact/hooks';
 import { useStore } from '../base/store.ts';
 import { useWriteButton } from '../data/access.ts';
 import { type Job, lateOutcome } from '../data/job.ts';
+import type { RequestError } from '../data/request.ts';
 import { useAction } from '../data/use-action.ts';
 import { warnBeforeLeaving } from '../data/visitor.ts';
 import { t } from '../language/translate.ts';
@@ -11,6 +12,7 @@ import { Failure } from './failure.tsx';
 import { Progress } from './job-progress.tsx';
 import { type DialogProps, Modal } from './modal.tsx';
 import { Notice } from './status.tsx';
+import { UndoButton } from './undo-button.tsx';
 
 /** A modal dialog in the language of the console. */
 export function Dialog(props: DialogProps) {
@@ -30,9 +32,24 @@ export function LateOutcomeDialog() {
     </Dialog>
   ) : (
     <Dialog title={t('The change has stopped')} onClose={close}>
-      <Failure error={outcome} />
+      <StoppedWrite error={outcome} onLeave={close} />
     </Dialog>
   );
+}
+
+/** A failure, with the undo of the part that is written. */
+function StoppedWrite({
+  error,
+  onLeave,
+}: {
+  error: RequestError | undefined;
+  onLeave: () => void;
+}) {
+  const change = error?.body.change;
+  const undo = change && (
+    <UndoButton target={{ change }} text={t('Undo this part')} onLeave={onLeave} />
+  );
+  return <Failure error={error} action={undo} />;
 }
 
 /** The properties of a dialog with a form. */
@@ -81,7 +98,7 @@ export function FormDialog({ canSubmit = true, obstacle, ...props }: FormDialogP
         {props.children}
         {!action.isRunning && obstacle}
         <Progress action={action} />
-        <Failure error={action.error} />
+        <StoppedWrite error={action.error} onLeave={props.onClose} />
         <div class="controls end">
           <Button needsOwnPress onClick={cancel}>
             {t('Cancel')}

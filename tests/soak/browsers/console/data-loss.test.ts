@@ -2,7 +2,7 @@ import assert from 'node:assert/strict';
 import { readAcl } from '@meerkat/client';
 import type { Page, Route } from 'playwright-core';
 import { startAdminServer } from '../../../support/admin/admin-servers.ts';
-import { button, openPage, see } from '../../../support/browser.ts';
+import { answerDialog, button, openPage, see } from '../../../support/browser.ts';
 import { untilOpen, visit } from '../../../support/console/console-page.ts';
 import { connectFrom } from '../../../support/console/sample-data.ts';
 import { peerTest } from '../../../support/peers.ts';
@@ -67,7 +67,7 @@ peerTest(
       await zk.setData('/second', 'later');
       await see(page, 'Version 1');
       assert.equal(await page.getByRole('textbox').inputValue(), 'unsaved');
-      await button(page, 'Cancel').click();
+      await answerDialog(page, 'accept', () => button(page, 'Cancel').click());
     });
 
     await suite.test('a file that is not UTF-8 is refused instead of being altered', async () => {

@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict';
 import { adminKeys } from '../../../support/admin/admin-servers.ts';
 import { superuserKey } from '../../../support/admin/superuser.ts';
-import { button, openPage, see } from '../../../support/browser.ts';
+import { button, openPage, row, see } from '../../../support/browser.ts';
 import { signIn, visit } from '../../../support/console/console-page.ts';
 import { connectFrom, createTasks } from '../../../support/console/sample-data.ts';
 import {
@@ -73,6 +73,31 @@ peerTest('the console follows and stops long jobs', ['chromium', 'gcc'], async (
     assert.equal(await childCountOf('/tasks'), count);
   });
 
+  for (const place of ['dialog', 'Changes']) {
+    await suite.test(`Undo in ${place} brings back all of a cancelled deletion`, async () => {
+      const root = await zk.create(`/nest-${place}`);
+      const parents = ['a', 'b', 'c'].map((name) => `${root}/${name}`);
+      for (const parent of parents) await createTasks(zk, parent, 2000);
+      const childCounts = () => Promise.all(parents.map(childCountOf));
+      await openAction(page, root, 'Delete');
+      disk.delay(400);
+      await confirmDeletion(dialog);
+      const isInSecond = async () => (await childCounts()).filter((n) => n < 2000).length > 1;
+      await until('the deletion has reached a second parent', isInSecond);
+      disk.hold();
+      await cancelBy(() => button(dialog, 'Cancel').click());
+      if (place === 'Changes') {
+        await closeDialog(dialog);
+        await visit(page, 'changes');
+        await button(row(page, root).first(), 'Undo').click();
+      } else await button(dialog, 'Undo this part').click();
+      await see(dialog, 'This brings back');
+      await button(dialog, 'Undo').click();
+      await dialog.waitFor({ state: 'detached' });
+      assert.deepEqual(await childCounts(), [2000, 2000, 2000]);
+    });
+  }
+
   await suite.test('Esc stops a copy, and the dialog stays to say what is written', async () => {
     await previewTransfer(page, 'Copy', '/tasks', '/copy');
     await see(dialog, 'to create');
@@ -99,7 +124,7 @@ peerTest('the console follows and stops long jobs', ['chromium', 'gcc'], async (
     for (let at = 0; at < 10; at++) await zk.create(`/heavy/${at}`, 'x'.repeat(700_000));
     await zk.deleteTree('/heavy');
     await visit(page, 'changes?path=/heavy');
-    await button(page, 'Undo').click();
+    await button(row(page, 'below it'), 'Undo').click();
     await see(dialog, 'This brings back 11 znodes.');
     await holdHalfway('/heavy', () => button(dialog, 'Undo').click());
     await see(dialog.getByRole('status'), 'Writing');

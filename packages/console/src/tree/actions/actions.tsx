@@ -1,12 +1,9 @@
 import type { Znode } from '@meerkat/api';
-import { isInSubtree, parentOf } from '@meerkat/protocol';
-import { limits } from '../../base/limits.ts';
+import { isInSubtree } from '@meerkat/protocol';
 import { setParameters } from '../../base/navigation.ts';
 import { useShortcuts } from '../../base/shortcuts.ts';
 import { beginDraft } from '../../content/draft.ts';
 import { useWriteButton } from '../../data/access.ts';
-import { znodeUrl } from '../../data/request.ts';
-import { useQuery } from '../../data/use-query.ts';
 import { t } from '../../language/translate.ts';
 import { Button } from '../../widgets/buttons.tsx';
 import type { DialogChoice } from './action-dialog.tsx';
@@ -15,11 +12,15 @@ import { ExportButton, ExportState, useExport } from './export.tsx';
 /** The buttons that act on a znode. */
 export function Actions(props: { znode: Znode; onOpen: (choice: DialogChoice) => void }) {
   const { znode, onOpen } = props;
-  const exporting = useExport(znode.path);
+  const { path } = znode;
+  const exporting = useExport(path);
   const write = useWriteButton();
   const editing = useWriteButton(znode.permissions.includes('w'));
   const creating = useWriteButton(znode.permissions.includes('c'));
-  const removing = useRemoveButton(znode);
+  const isKept = !write.disabled && (path === '/' || isInSubtree(path, '/zookeeper'));
+  const removing = isKept
+    ? { disabled: true, label: t('This znode belongs to the server.') }
+    : write;
   const edit = () => {
     if (editing.disabled) return;
     setParameters({ tab: undefined });
@@ -53,17 +54,4 @@ export function Actions(props: { znode: Znode; onOpen: (choice: DialogChoice) =>
       <ExportState {...exporting} />
     </>
   );
-}
-
-/** A deletion needs DELETE on each parent. The server judges those that are not known here. */
-function useRemoveButton({ path, stat, permissions }: Znode) {
-  const write = useWriteButton();
-  const isKept = path === '/' || isInSubtree(path, '/zookeeper');
-  const url = write.disabled || isKept ? undefined : znodeUrl(parentOf(path));
-  const parent = useQuery<Znode>(url, limits.slowRefreshMs).data;
-  const needed = [parent?.permissions ?? 'd', stat.numChildren > 0 ? permissions : 'd'];
-  const state = useWriteButton(needed.every((granted) => granted.includes('d')));
-  return isKept && !write.disabled
-    ? { disabled: true, label: t('This znode belongs to the server.') }
-    : state;
 }

@@ -33,10 +33,12 @@ export function CopyDialog({ isMove, ...props }: ZnodeDialogProps & { isMove: bo
   const onSubmit = async (job: Job) => {
     const result = await submit(job);
     if (result === undefined) return;
-    const { changedPath } = result;
+    const { changedPath, change } = result;
     job.onWritten({
       text: t(isMove ? 'Moved `{from}` to `{to}`.' : 'Copied `{from}` to `{to}`.', { from, to }),
       warning: changedPath && t('`{path}` has changed during the copy.', { path: changedPath }),
+      change,
+      path: from,
     });
     props.onClose();
     navigate(linkTo('tree', { path: to }));

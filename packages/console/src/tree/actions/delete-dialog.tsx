@@ -38,17 +38,21 @@ export function DeleteDialog(props: ZnodeDialogProps) {
   const count = () => {
     setPreview(undefined);
     setTyped('');
-    counting.run((job) => ask<DeletePreview>({ dryRun: true }, job).then(setPreview));
+    counting.run((job) =>
+      ask<DeletePreview>({ dryRun: true, checkPermissions: true }, job).then(setPreview),
+    );
   };
   useLayoutEffect(count, [subject.seen]);
   const remove = async (job: Job) => {
     const parameters = { digest: preview?.digest, acceptChanges };
-    const { deleted } = await ask<Deleted>(parameters, job).catch((error: RequestError) => {
+    const { deleted, change } = await ask<Deleted>(parameters, job).catch((error: RequestError) => {
       setCanAccept(error.body.canAccept);
       return failConfirmed(error, count);
     });
     job.onWritten({
       text: t('Deleted `{path}`: {deleted} {deleted|znode|znodes}.', { path, deleted }),
+      change,
+      path,
     });
     props.onClose();
     navigate(linkTo('tree', { path: parentOf(path) }));
@@ -67,11 +71,13 @@ export function DeleteDialog(props: ZnodeDialogProps) {
       <Progress action={counting} />
       {preview && props.present !== 'missing' && <Preview {...preview} />}
       {acceptSwitch}
-      <Field
-        label={t('To confirm, type the name of the cluster: `{name}`', { name })}
-        value={typed}
-        onInput={setTyped}
-      />
+      {!counting.error && (
+        <Field
+          label={t('To confirm, type the name of the cluster: `{name}`', { name })}
+          value={typed}
+          onInput={setTyped}
+        />
+      )}
     </ZnodeDialog>
   );
 }

@@ -1,4 +1,5 @@
 import { apiLimits } from '@meerkat/api/transfer';
+import { joinPaths } from '@meerkat/protocol';
 import { useState } from 'preact/hooks';
 import { withQuery } from '../../base/route.ts';
 import type { Job } from '../../data/job.ts';
@@ -27,8 +28,8 @@ interface End {
   readonly znodes: number;
   readonly ephemerals: number;
   readonly unreadable: number;
-  /** A znode that was written during the export. */
-  readonly changed?: string;
+  /** A znode that was written during the export. The file has its path below the root. */
+  readonly changed?: string | undefined;
 }
 
 interface Result extends End {
@@ -58,11 +59,12 @@ export function useExport(path: string, at?: string): Export {
 
 async function readExport(path: string, at: string | undefined, job: Job): Promise<Result> {
   const url = withQuery(at ? '/past/export' : '/export', { path, at, skipUnreadable: true });
-  const text = await request(url, { headers: job.headers() });
+  const text = await request(url, { headers: at ? {} : job.headers() });
   const lastLine = text.slice(text.trimEnd().lastIndexOf('\n') + 1);
   const { end } = JSON.parse(lastLine) as { end?: End };
   if (end === undefined) throw new Error(t('The export is incomplete. Try again.'));
-  return { ...end, file: new Blob([text]), isSaved: false };
+  const changed = end.changed && joinPaths(path, end.changed);
+  return { ...end, changed, file: new Blob([text]), isSaved: false };
 }
 
 /** The button that begins an export. */

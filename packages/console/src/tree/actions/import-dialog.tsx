@@ -41,8 +41,13 @@ export function ImportDialog(props: ZnodeDialogProps) {
     return send<ImportReport>('POST', url, await linesOf(file), headers);
   });
   const onSubmit = async (job: Job) => {
-    if ((await submit(job)) === undefined) return;
-    job.onWritten({ text: t('Imported the file into `{path}`.', { path }) });
+    const result = await submit(job);
+    if (result === undefined) return;
+    job.onWritten({
+      text: t('Imported the file into `{path}`.', { path }),
+      change: result.change,
+      path,
+    });
     props.onClose();
     navigate(linkTo('tree', { path }));
   };

@@ -47,7 +47,7 @@ export function Report({ report }: { report: ImportReport }) {
               <li key={`${action} ${path} ${detail}`} class="controls apart">
                 <span>
                   <code>{path}</code>
-                  {(!reason || reason === 'maskedAcl') && detail && (
+                  {(!reason || reason === 'maskedAcl' || reason === 'readers') && detail && (
                     <small lang="en"> {detail}</small>
                   )}
                 </span>

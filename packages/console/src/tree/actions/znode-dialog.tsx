@@ -95,6 +95,7 @@ function Obstacle({ znode, present, seen, accept }: Subject) {
       <Notice tone="warning" isAlert action={goOn}>
         {warning}
       </Notice>
+      <small>{t('The znode is now:')}</small>
       {present.data && <Code label={t('Present data')} text={indented(textOf(present))} />}
       {acl && <AclSummary acl={acl} />}
     </>
