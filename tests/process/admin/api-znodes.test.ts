@@ -4,6 +4,7 @@ import { get, type IncomingMessage } from 'node:http';
 import { after, before, describe, test } from 'node:test';
 import {
   ChildrenPage,
+  type Deleted,
   type DeletePreview,
   type ImportReport,
   type MultiResults,
@@ -145,7 +146,7 @@ describe('znodes over HTTP', () => {
     assert.deepEqual([paths.length, counts], [100, { znodes: 2502, ephemerals: 1, dataBytes: 3 }]);
     await refused(api.delete('/old'), 409, 'NOTEMPTY');
     await refused(api.delete('/old?recursive', '"5"'), 412, 'BADVERSION');
-    assert.deepEqual(await accepted(api.delete('/old?recursive', '"0"')), { deleted: 2502 });
+    assert.equal((await accepted<Deleted>(api.delete('/old?recursive', '"0"'))).deleted, 2502);
     assert.equal(await zk.exists('/old'), null);
   });
 
@@ -170,7 +171,7 @@ describe('znodes over HTTP', () => {
     await createChildren('/parts', 1200);
     await createChildren('/parts/n7/inner', 1200);
     await refused(inParts('/parts', '"5"'), 412, 'BADVERSION');
-    assert.deepEqual(await accepted(inParts('/parts', '"0"')), { deleted: 2402 });
+    assert.equal((await accepted<Deleted>(inParts('/parts', '"0"'))).deleted, 2402);
     await refused(inParts('/parts'), 404, 'NONODE');
     await refused(inParts('/'), 400, 'BADARGUMENTS');
 

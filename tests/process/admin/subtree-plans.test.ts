@@ -2,6 +2,7 @@ import assert from 'node:assert/strict';
 import { randomUUID } from 'node:crypto';
 import { after, before, describe, test } from 'node:test';
 import type {
+  Deleted,
   DeletePreview,
   ErrorBody,
   ImportReport,
@@ -75,6 +76,9 @@ describe('a change of a subtree does what its preview said', () => {
   }
   const transfer = (query: string) => api.send('POST', query, { json: {} });
   const undo = (json: object) => accepted<UndoReport>(api.send('POST', '/undo', { json }));
+  const conflictOf = async (from: string): Promise<string> =>
+    (await refused(api.send('POST', '/undo', { json: { from, apply: true } }), 409, 'CANNOTUNDO'))
+      .message;
   const changes: Record<string, (path: string) => Promise<unknown>> = {
     'other data': (path) => zk.setData(path, 'newer'),
     'another ACL': (path) => zk.setAcl(path, aclFor('ann:a')),
@@ -112,7 +116,10 @@ describe('a change of a subtree does what its preview said', () => {
     await createChildren('/busy', 1);
     const { digest } = await accepted<DeletePreview>(api.delete('/busy/1000000?dryRun'));
     await zk.setData('/busy', 'newer');
-    assert.deepEqual(await accepted(api.delete(`/busy/1000000?digest=${digest}`)), { deleted: 1 });
+    assert.equal(
+      (await accepted<Deleted>(api.delete(`/busy/1000000?digest=${digest}`))).deleted,
+      1,
+    );
   });
 
   test('a long import is not stopped by its own write to the root', async () => {
@@ -280,7 +287,7 @@ describe('a change of a subtree does what its preview said', () => {
     const from = `0x${(await zk.setData('/key', 'public')).mzxid.toString(16)}`;
     await zk.setAcl('/key', openAcl);
     const to = `0x${zk.lastZxid.toString(16)}`;
-    assert.match((await undo({ from, apply: true })).conflicts[0]?.reason ?? '', /wider ACL/);
+    assert.match(await conflictOf(from), /wider ACL/);
     await anonymous.addWatch('/key', ({ type }) => void seen.push(type));
     assert.equal((await undo({ from, to, apply: true })).written.length, 2);
     await assert.rejects(anonymous.getData('/key'), NoAuthError);
@@ -362,7 +369,7 @@ describe('a change of a subtree does what its preview said', () => {
     const from = `0x${zk.lastZxid.toString(16)}`;
     assert.deepEqual((await undo({ from })).conflicts, []);
     await zk.setData('/closed', 'secret');
-    assert.match((await undo({ from, apply: true })).conflicts[0]?.reason ?? '', /more clients/);
+    assert.match(await conflictOf(from), /more clients/);
   });
 
   test('a user may raise only the numbers of a znode that the same transaction creates', async () => {
@@ -409,7 +416,8 @@ test('the digest of a preview holds after a change of the memory limit', async (
     async () => (await fetch(`${url}/health/ready`).catch(() => undefined))?.ok,
   );
   await accepted(api.send('POST', `${copy}&digest=${copied.digest}`, { json: {} }));
-  assert.deepEqual(await accepted(api.delete(`/wide?recursive&digest=${deletion.digest}`)), {
-    deleted: 3001,
-  });
+  const { deleted } = await accepted<Deleted>(
+    api.delete(`/wide?recursive&digest=${deletion.digest}`),
+  );
+  assert.equal(deleted, 3001);
 });

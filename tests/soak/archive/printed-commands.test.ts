@@ -148,5 +148,8 @@ test('an undo offers both readings if other work of the session divides a deleti
   const { code, stderr } = await runMeerkat(words);
   assert.equal(code, 1);
   const long = `undo 0x${firstZxid.toString(16)}\\.\\.\\S+ --path /a --source '`;
-  assert.match(stderr, new RegExp(`2 deletions.*\\n.*\\n.*3 deletions.*\\n.* ${long}`));
+  assert.match(
+    stderr,
+    new RegExp(`2 deletions.*\\n.*\\n.*3 deletions and 1 other write.*\\n.* ${long}`),
+  );
 });

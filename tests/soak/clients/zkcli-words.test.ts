@@ -9,8 +9,8 @@ import { peerTest } from '../../support/peers.ts';
 
 /** The white space of Java and of JavaScript, quotes, control characters, and letters. */
 const alphabet = [
-  ...'   \t\v\f\u0085\u00a0\u1680\u2003\u2028\u2029\u202f\u3000\ufeff\u200b',
-  ...`""''\\\0\u001c/a-北😀`,
+  ...Array.from('   \t\v\f\u0085\u00a0\u1680\u2003\u2028\u2029\u202f\u3000\ufeff\u200b'),
+  ...Array.from(`""''\\\0\u001c/a-北😀`),
 ];
 
 const hex = (text: string): string => Buffer.from(text).toString('hex');

@@ -78,9 +78,21 @@ export const ErrorBody = Type.Object({
   ),
   change: Type.Optional({ ...ChangeId, description: 'The same transactions, as one id' }),
   readings: Type.Optional(
-    Type.Array(Type.Object({ change: ChangeId, path: Path, time: TimeMs, count: Type.Integer() }), {
-      description: 'The short and the long reading of a deletion. Send `change` and `path` of one',
-    }),
+    Type.Array(
+      Type.Object({
+        change: ChangeId,
+        path: Path,
+        time: TimeMs,
+        count: Type.Integer({ description: 'Number of deletions' }),
+        otherCount: Type.Integer({
+          description: 'Other writes of that session there, which go back too',
+        }),
+      }),
+      {
+        description:
+          'The short and the long reading of a deletion. Send `change` and `path` of one',
+      },
+    ),
   ),
   changedPath: Type.Optional(
     Type.String({ description: 'The znode that has changed since a preview, or during a copy' }),

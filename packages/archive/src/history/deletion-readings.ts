@@ -27,6 +27,8 @@ export interface Reading extends Required<UndoRequest> {
   readonly timeMs: number;
   /** Number of deletions. */
   readonly count: number;
+  /** Number of other writes of the session in the subtree, which go back with the deletions. */
+  readonly otherCount: number;
 }
 
 /** The log does not tell where a deletion has begun. */
@@ -47,9 +49,10 @@ export function describeReading(reading: Reading): {
   path: string;
   time: number;
   count: number;
+  otherCount: number;
 } {
-  const { path, timeMs, count } = reading;
-  return { change: formatChangeId(reading), path, time: timeMs, count };
+  const { path, timeMs, count, otherCount } = reading;
+  return { change: formatChangeId(reading), path, time: timeMs, count, otherCount };
 }
 
 /**
@@ -65,7 +68,15 @@ export async function deletionEndingWith(
   last: Transaction,
 ): Promise<UndoRequest> {
   const { session, zxid, timeMs } = last;
-  const end = { path, sessions: [session], firstZxid: zxid, lastZxid: zxid, timeMs, count: 0 };
+  const end = {
+    path,
+    sessions: [session],
+    firstZxid: zxid,
+    lastZxid: zxid,
+    timeMs,
+    count: 0,
+    otherCount: 0,
+  };
   const short = await lastRun(source, search, extended(end, last));
   const long = await withEarlierRuns(search, short);
   const earlier = { ...long, lastZxid: asZxid(short.firstZxid - 1) };
@@ -102,6 +113,7 @@ async function lastRun(source: Source, search: LogSearch, end: Reading): Promise
 /** Extends a reading by all deletions of its session since its root was created. */
 async function withEarlierRuns(search: LogSearch, run: Reading): Promise<Reading> {
   let reading = run;
+  let otherCount = 0;
   const query = {
     paths: selectSubtree(run.path),
     throughZxid: run.firstZxid - 1,
@@ -110,19 +122,22 @@ async function withEarlierRuns(search: LogSearch, run: Reading): Promise<Reading
   for await (const result of search.find(query)) {
     if (isGap(result) || reading.timeMs - result.timeMs > horizonMs) break;
     if (creates(result, run.path)) break;
-    if (isOwn(run, result)) reading = extended(reading, result);
+    if (!isOwn(run, result)) continue;
+    const longer = extended({ ...reading, otherCount: reading.otherCount + otherCount }, result);
+    if (longer.count === reading.count) otherCount += result.changes.filter(isOtherWork).length;
+    else [reading, otherCount] = [longer, 0];
   }
   return reading;
 }
 
 /** Returns a reading that begins with a transaction; the same one if that deletes nothing there. */
 function extended(reading: Reading, { zxid, timeMs, changes }: Transaction): Reading {
-  const { length } = changes.filter(
-    ({ type, path }) => type === 'delete' && isInSubtree(path, reading.path),
-  );
-  return length === 0
+  const own = changes.filter(({ path }) => isInSubtree(path, reading.path));
+  const count = reading.count + own.filter(({ type }) => type === 'delete').length;
+  const otherCount = reading.otherCount + own.filter(isOtherWork).length;
+  return count === reading.count
     ? reading
-    : { ...reading, firstZxid: zxid, timeMs, count: reading.count + length };
+    : { ...reading, firstZxid: zxid, timeMs, count, otherCount };
 }
 
 function isOwn(reading: Reading, transaction: Transaction): boolean {

@@ -8,8 +8,8 @@ export function readingsText(
   readings: NonNullable<ErrorBody['readings']>,
   place: PastPlace,
 ): string {
-  const lines = readings.flatMap(({ change, path, time, count }) => [
-    `To take back ${counted(count, 'deletion')}, from ${timeText(time)} on:`,
+  const lines = readings.flatMap(({ change, path, time, count, otherCount }) => [
+    `To take back ${counted(count, 'deletion')}${otherCount > 0 ? ` and ${counted(otherCount, 'other write')} of that session` : ''}, from ${timeText(time)} on:`,
     `  ${pastCommand(['undo', change, '--path', path], place)}`,
   ]);
   return [...lines, 'Nothing is written. Run one of the two commands to see its plan.'].join('\n');

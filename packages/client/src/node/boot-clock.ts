@@ -1,11 +1,11 @@
 /** The clocks of a machine, in ms. */
 export interface MachineClocks {
   /** On Linux, it stands still while the machine is suspended. */
-  monotonicMs(): number;
+  readonly monotonicMs: () => number;
   /** Counts a suspension, but also jumps when the date is set. */
-  dateMs(): number;
+  readonly dateMs: () => number;
   /** Counts a suspension, and never jumps. It is too slow to read for each request. */
-  uptimeMs(): number;
+  readonly uptimeMs: () => number;
 }
 
 /**

@@ -38,7 +38,9 @@ export class Terminal implements Dialogue {
     });
     this.#readline = readline;
     this.#shell = shell;
-    this.#input.prependListener('keypress', (text, key) => keepSeparator(readline, text, key));
+    this.#input.prependListener('keypress', (text: string | undefined, key: Key) =>
+      keepSeparator(readline, text, key),
+    );
     readline.on('line', (line) => this.#lines.push(line));
     readline.once('close', () => {
       this.#readline = undefined;
