@@ -46,7 +46,8 @@ export async function planUndo(
   const { elections } = await replayRecords(source, range, ({ bytes, start, end }) => {
     const transaction = decodeTransaction(bytes, start, end);
     const selected = new PathSet(selectedPaths(transaction, request));
-    histories.add(transaction, isWanted, (path) => (selected.has(path) ? 'selected' : 'other'));
+    const roleOf = (path: string) => (selected.has(path) ? 'selected' : 'other');
+    histories.add(transaction, (path) => selected.has(path) || isWanted(path), roleOf);
   });
   await requireElections(source, elections);
   await histories.readLater(source, throughZxid, isWanted);

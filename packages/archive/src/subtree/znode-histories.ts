@@ -52,10 +52,24 @@ export class ZnodeHistories {
    * @throws ArchiveError when the source lacks that state
    */
   readTarget(source: Source, root: string, zxid: Zxid, isWanted: IsWanted): Promise<void> {
-    const onZnode = ({ path, data, pzxid: _p, ctime: _c, mtime: _m, ...rest }: PastZnode): void => {
-      if (!isWanted(path)) return;
-      if (rest.owner !== null) this.#hasEnded.set(rest.owner, false);
-      const fields = { ...rest, data: copyOfData(data) };
+    const onZnode = (znode: PastZnode): void => {
+      if (!isWanted(znode.path)) return;
+      const { path, acl, kind, owner, ttlMs, czxid, mzxid, version, aversion, createCounter } =
+        znode;
+      if (owner !== null) this.#hasEnded.set(owner, false);
+      const data = copyOfData(znode.data);
+      const fields: PastState = {
+        data,
+        acl,
+        kind,
+        owner,
+        ttlMs,
+        czxid,
+        mzxid,
+        version,
+        aversion,
+        createCounter,
+      };
       this.#sorter.add({ path, role: 'target', exists: true, fields });
     };
     const onReset = (): void => this.#sorter.clear();

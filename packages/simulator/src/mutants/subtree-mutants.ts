@@ -26,8 +26,9 @@ export const subtreeMutants: readonly Mutant[] = [
     fault: 'a restore takes the znodes beside its subtree for extra ones',
     detectedBy: { violation: 'nothing outside the subtree changes' },
     file: 'archive/subtree/plan-subtree.ts',
-    find: 'let paths = await present.readSubtree(path);',
-    replace: 'let paths = (await present.readSubtree(parentOf(path))).slice(1);',
+    find: 'walkLiveTree(tree, root, true, bounds)',
+    replace:
+      '(await Array.fromAsync(walkLiveTree(tree, parentOf(root), true))).map((all) => all.filter(({ depth }) => depth > 0))',
   },
   {
     name: 'plan-leaves-counters',
@@ -42,8 +43,8 @@ export const subtreeMutants: readonly Mutant[] = [
     fault: 'an undo or a resume replaces data that has changed since',
     detectedBy: { violation: 'no write of another client is overwritten' },
     file: 'subtree/plan/fit-edits.ts',
-    find: "? null : 'has changed since'",
-    replace: '? null : null',
+    find: "return 'has changed since';",
+    replace: 'return null;',
   },
   {
     name: 'journal-after-part',

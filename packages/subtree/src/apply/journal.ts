@@ -21,7 +21,8 @@ export interface Journal {
  */
 export interface RepairJournal extends Journal {
   readonly planCount: number;
-  readonly at: (position: number) => Journal;
+  /** @param plan saves the reading of its file, if the caller has it */
+  readonly at: (position: number, plan?: RepairPlan) => Journal;
 }
 
 /** The durable files of a repair, by the position of the plan. Its writes are synchronous. */
@@ -96,13 +97,14 @@ export function openJournal(files: JournalFiles): RepairJournal | null {
   const first = journalAt(files, 0);
   return Object.assign(first, {
     planCount: first.progress.planCount ?? 1,
-    at: (position: number) => (position === 0 ? first : journalAt(files, position)),
+    at: (position: number, plan?: RepairPlan) =>
+      position === 0 ? first : journalAt(files, position, plan),
   });
 }
 
-function journalAt(files: JournalFiles, position: number): Journal {
+function journalAt(files: JournalFiles, position: number, plan?: RepairPlan): Journal {
   const journal = {
-    plan: openedPlan(files.readPlan(position)),
+    plan: plan ?? openedPlan(files.readPlan(position)),
     progress: files.readProgress(position) ?? start,
     save(progress: Progress): void {
       files.writeProgress(position, progress);

@@ -80,7 +80,7 @@ export async function beginRun(run: PlanRun, repair: CheckedRepair): Promise<Run
   const record = journal && { journal, progress: { ...journal.progress, session, place } };
   const writer = new RunWriter(tree, options.message, record);
   try {
-    await writer.write(repair);
+    await writer.write(repair, true);
   } catch (error) {
     const { zxids, written } = writer;
     if (error instanceof RefusedPartError && zxids.length === 0) {
@@ -129,7 +129,7 @@ export async function finishRun(run: PlanRun, journal: RepairJournal): Promise<R
     folder.writeProgress(position, progress);
     await tree.sync();
   }
-  await writer.write(repair).catch(async (error: unknown) => {
+  await writer.write(repair, false).catch(async (error: unknown) => {
     advise(await stopText(run, report, writer, againAdvice))(error);
   });
   folder.remove();

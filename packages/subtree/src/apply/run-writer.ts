@@ -47,16 +47,19 @@ export class RunWriter {
     return this.written.zxids.filter((zxid) => !this.#framing.has(zxid));
   }
 
-  /** @throws the errors of `writeParts` */
-  async write(repair: CheckedRepair): Promise<void> {
+  /**
+   * @param isWhole whether the plans are those of the journal, and not their rests
+   * @throws the errors of `writeParts`
+   */
+  async write(repair: CheckedRepair, isWhole: boolean): Promise<void> {
     const journal = this.#journal;
     if (journal === undefined) return writeRepair(this.#tree, repair, this.written);
     const { place } = journal.progress;
     const isNeeded = place !== undefined && repair.report.parts > 0;
     const counter = isNeeded ? await openProgressZnode(this.#framingTree(), place) : undefined;
     const recorder = new PartRecorder(this.#tree, counter);
-    await writeRepair(this.#tree, repair, this.written, (position) => {
-      const own = journalAt(journal, position);
+    await writeRepair(this.#tree, repair, this.written, (position, plan) => {
+      const own = isWhole ? journal.at(position, plan) : journalAt(journal, position);
       return (writes, part) => {
         this.#saveStart(journal);
         return recorder.send(own, writes, part);

@@ -1,7 +1,7 @@
 import { schedulePlan } from '../check/check-plan.ts';
 import type { CheckedRepair } from '../check/check-repair.ts';
 import { RepairSchedule } from '../check/repair-schedule.ts';
-import { openedPlan } from '../plan/repair-plan.ts';
+import { openedPlan, type RepairPlan } from '../plan/repair-plan.ts';
 import type { LiveTree } from '../tree/live-tree.ts';
 import { type PartSender, writeParts } from './write-parts.ts';
 import type { Written } from './written.ts';
@@ -17,7 +17,8 @@ export async function writeRepair(
   tree: LiveTree,
   { plans, raise, report }: CheckedRepair,
   written: Written,
-  senderOf: (position: number) => PartSender = () => (writes) => tree.write(writes),
+  senderOf: (position: number, plan: RepairPlan) => PartSender = () => (writes) =>
+    tree.write(writes),
 ): Promise<void> {
   const total = Object.values(report.counts).reduce((sum, count) => sum + count);
   const phase = { name: 'Writing to the ensemble', unit: 'change', total };
@@ -26,9 +27,10 @@ export async function writeRepair(
   let position = -1;
   for (const stored of plans) {
     position++;
-    const plan = await schedulePlan(tree, await schedule.next(openedPlan(stored)));
+    const opened = openedPlan(stored);
+    const plan = await schedulePlan(tree, await schedule.next(opened));
     if (plan.schedule.parts.length === 0) continue;
-    const send = senderOf(position);
+    const send = senderOf(position, opened);
     await writeParts(observed, plan, written, async (writes, part) => {
       const outcome = await send(writes, part);
       if ('zxid' in outcome) schedule.onWritten(writes, outcome.zxid);
