@@ -16,4 +16,9 @@ export { escapeValue } from '../configuration/values/escape-value.ts';
 export { DataDirectoryLock, DirectoryLockedError } from '../directory-lock/data-directory-lock.ts';
 export { NodeDisk } from '../ports/node-disk.ts';
 export { MemoryShortError, SecondTree } from '../runtime/second-tree.ts';
-export { allowCollections, collectGarbage, lowerHeapGrowth } from '../runtime/v8-flags.ts';
+export {
+  allowCollections,
+  collectGarbage,
+  garbageLimiter,
+  lowerHeapGrowth,
+} from '../runtime/v8-flags.ts';

@@ -8,9 +8,10 @@
  * The code of elections is not warmed up. `--no-lazy` costs 0.1 s and 20 MB, and does not help.
  * A rehearsal with simulated ports would make the calls of the real ones polymorphic.
  */
-import { setFlagsFromString } from 'node:v8';
+import { getHeapStatistics, setFlagsFromString } from 'node:v8';
 import { runInNewContext } from 'node:vm';
 import { getEnvironmentData, setEnvironmentData } from 'node:worker_threads';
+import { serverLimits } from '../base/limits.ts';
 
 /**
  * Lets the heap grow to four times its live size between full collections, which is V8's own
@@ -59,4 +60,28 @@ export function collectGarbage(): void {
   collect();
   // Buffers are freed in the background. The next collection waits for that.
   collect({ type: 'minor' });
+}
+
+/**
+ * Returns a function for a thread that streams to call often. It keeps the garbage below a fixed
+ * size, where V8 would wait for a multiple of the live size, and overlook most buffers.
+ */
+export function garbageLimiter(): () => void {
+  const { streamGarbageBytesMax, busyIntervalMs } = serverLimits.memory;
+  const measure = (): number => {
+    const { used_heap_size: heapBytes, external_memory: bufferBytes } = getHeapStatistics();
+    return heapBytes + bufferBytes;
+  };
+  let [leastBytes, dueMs] = [Infinity, 0];
+  return () => {
+    if (performance.now() < dueMs) return;
+    const bytes = measure();
+    leastBytes = Math.min(leastBytes, bytes);
+    // A large live size takes long to trace, so it may have as much garbage.
+    if (bytes - leastBytes > Math.max(streamGarbageBytesMax, leastBytes)) {
+      collectGarbage();
+      leastBytes = measure();
+    }
+    dueMs = performance.now() + busyIntervalMs;
+  };
 }

@@ -1,7 +1,7 @@
 import { ArchiveError, beginPhase, observePhases } from '@meerkat/archive';
 import { ConnectionLossError, connect, type ZooKeeper } from '@meerkat/client';
 import type { Zxid } from '@meerkat/protocol';
-import { lowerHeapGrowth } from '@meerkat/server/offline';
+import { garbageLimiter } from '@meerkat/server/offline';
 import {
   beginRun,
   checkRepair,
@@ -51,9 +51,12 @@ export async function runPlan(
   planner: Planner,
 ): Promise<number> {
   refuseChroot(options.server);
-  const observer = secondTreeProgress();
+  const [progress, limitGarbage] = [secondTreeProgress(), garbageLimiter()];
+  const observer: PhaseObserver = (phase, done) => {
+    limitGarbage();
+    progress(phase, done);
+  };
   observePhases(observer);
-  lowerHeapGrowth();
   const folder = new PlanFolder(options, subject);
   const lock = options.apply ? await folder.lock() : null;
   try {

@@ -8,6 +8,7 @@ import {
   levelsAt,
   observePhases,
   type PastZnode,
+  type PhaseObserver,
   type Point,
   type ResolvedPoint,
   resolvePoint,
@@ -18,6 +19,7 @@ import {
 import { DiskError } from '@meerkat/engine';
 import { asZxid } from '@meerkat/protocol';
 import { ProcessMemory } from '../../runtime/process-memory.ts';
+import { garbageLimiter } from '../../runtime/v8-flags.ts';
 import type { AdminSettings } from '../base/admin-settings.ts';
 import { ApiError, type ApiErrorOptions } from '../base/api-error.ts';
 import { adminLimits } from '../base/limits.ts';
@@ -98,9 +100,13 @@ const answers = {
 
   /** @param port leads to the visitor's session */
   undo(job: UndoJob, port: MessagePort, requestBytesMax: number): Promise<UndoResult> {
-    const tree = portTree(port, requestBytesMax);
-    observePhases((phase, done) => tree.observer?.(phase, done));
-    return runUndo(files, tree, job);
+    const [tree, limitGarbage] = [portTree(port, requestBytesMax), garbageLimiter()];
+    const observer: PhaseObserver = (phase, done) => {
+      limitGarbage();
+      tree.observer?.(phase, done);
+    };
+    observePhases(observer);
+    return runUndo(files, { ...tree, observer }, job);
   },
 };
 
