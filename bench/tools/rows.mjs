@@ -172,6 +172,7 @@ export const rows = [
     kind: 'command',
     use: meerkat('undo', '/copy', '--apply'),
     copy: 'deleted',
+    isWalk: true,
   },
   {
     name: 'DELETE, confirmed',
@@ -186,6 +187,7 @@ export const rows = [
     use: (run, { server }) =>
       meerkat('undo', '/copy', '--apply', '--source', server.configPath)(run),
     copy: 'deleted',
+    isWalk: true,
   },
   {
     name: 'deleteTree',

@@ -13,7 +13,7 @@ import {
 import { ConnectionLossError, type ZooKeeper } from '@meerkat/client/browser';
 import { asZxid } from '@meerkat/protocol';
 import { checkRepair, clientLiveTree, subtreeLimits, Written, writeRepair } from '@meerkat/subtree';
-import type { Run } from './job.ts';
+import type { Job, Run } from './job.ts';
 import { MemoryFolder } from './memory-folder.ts';
 import { memoryScratch } from './memory-scratch.ts';
 import { runScript } from './run-script.ts';
@@ -41,6 +41,14 @@ async function checkedRestore(world: SubtreeWorld, zxid, tree) {
     zxid,
   });
   return checkRepair({ tree, scratch, raise: true, listedCharactersMax: 30 }, repair);
+}
+
+/** Begins an attempt to take back all that came after a zxid. */
+async function attemptOf(world: SubtreeWorld, goodZxid, options: Partial<Job>) {
+  const badZxid = zxidOf(world.operator.zk);
+  const flags = { acl: false, deleteExtra: false, curtain: false, raise: true, isSuperuser: false };
+  const job = { path: '/app', goodZxid, badZxid, maxBuffer: 1024, sizes, ...flags, ...options };
+  return world.beginAttempt({ ...job, source: await world.leaderFiles() });
 }
 
 test('a repair that fits into a transaction is one, however low the limits of plans are', () =>
@@ -94,12 +102,8 @@ test('an interrupted and resumed repair is one change, whose id takes all of it 
   runScript(async (world) => {
     const { zk } = world.operator;
     const goodZxid = await deletedQueue(zk, 'v'.repeat(600));
-    const badZxid = zxidOf(zk);
-    const attempt = world.beginAttempt({
-      ...{ command: 'undo', path: '/app', goodZxid, badZxid, source: await world.leaderFiles() },
-      ...{ acl: false, deleteExtra: false, curtain: false, raise: true, isSuperuser: false },
-      ...{ maxBuffer: 1024, sizes },
-    });
+    const attempt = await attemptOf(world, goodZxid, { command: 'undo' });
+    const { badZxid } = attempt.job;
     const folder = new MemoryFolder();
     const run = (mode: Run['mode'], replies: number) => {
       let left = replies;
@@ -122,4 +126,35 @@ test('an interrupted and resumed repair is one change, whose id takes all of it 
     const undo = await planUndo(source, settings.scratch, changeIdOf(row));
     const { report } = await checkRepair({ ...settings, listedCharactersMax: 0 }, undo);
     assert.deepEqual([report.counts.delete, report.totals?.skipped], [13, 0]);
+  }));
+
+test('a roll-back gives no temporary ACL to the root of a curtain whose value it skips', () =>
+  runScript(async (world) => {
+    const { zk } = world.operator;
+    const aclFor = (id: string) => [
+      { perms: 31, scheme: 'ip', id: '10.0.0.0/24' },
+      { perms: 1, scheme: 'ip', id },
+    ];
+    const goodZxid = await deletedQueue(zk, 'v'.repeat(600), () =>
+      zk.setAcl('/app', aclFor('10.2.0.1')),
+    );
+    await zk.create('/app', 'wrong', { acl: aclFor('10.2.0.2') });
+    const attempt = await attemptOf(world, goodZxid, {
+      command: 'restore',
+      acl: true,
+      curtain: true,
+    });
+    const folder = new MemoryFolder();
+    const begun = new SubtreeCommand(world, attempt, folder, 'begin');
+    let replies = 0;
+    await begun.execute((step) => {
+      if (step === 'reply' && ++replies === begun.run.parts) throw new ConnectionLossError();
+    });
+    assert.ok((folder.readJournal()?.planCount ?? 0) > 5);
+    await zk.setData('/app', 'newer');
+    const back = new SubtreeCommand(world, attempt, folder, 'rollBack');
+    await back.execute(() => {});
+    assert.deepEqual(new Set(back.run.result?.skipped), new Set(['/app']));
+    await zk.sync();
+    assert.deepEqual((await zk.getAcl('/app')).acl, aclFor('10.2.0.1'));
   }));

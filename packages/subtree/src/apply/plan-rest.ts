@@ -1,7 +1,7 @@
 import { utf8 } from '@meerkat/protocol';
 import { PlanError } from '../base/plan-error.ts';
 import { type Curtain, closedAcl } from '../plan/curtain.ts';
-import { type Edit, isSameAcl } from '../plan/edit.ts';
+import { type Edit, isSameAcl, isTemporaryAcl } from '../plan/edit.ts';
 import type { EditPlan } from '../plan/edit-plan.ts';
 import { fitEdits, RepairFit, type Veto } from '../plan/fit-edits.ts';
 import type { RepairPlan } from '../plan/repair-plan.ts';
@@ -78,12 +78,18 @@ export async function* planRollBack(
     { plan: first.plan, progress },
     first.writes,
   );
+  const rootValue = first.inverse.edits.find(
+    ({ type, path }) => type === 'set' && path === first.plan.curtain?.path,
+  );
   for (let position = journals.planCount - 1; position >= 0; position--) {
     const { plan, settled, inverse, back } =
       position === 0 ? first : await examineBothWays(journals.at(position), fit.present);
-    const rest = await fitRest(inverse, back, fit, (edit, now) =>
-      writtenByOthers({ plan, progress: settled }, edit, now),
-    );
+    const veto: Veto = (edit, now) =>
+      // The value of the curtain's root is in the first plan, and its last ACL in the last one.
+      position > 0 && rootValue?.path === edit.path && isTemporaryAcl(edit)
+        ? writtenByOthers({ plan: first.plan, progress }, rootValue, now)
+        : writtenByOthers({ plan, progress: settled }, edit, now);
+    const rest = await fitRest(inverse, back, fit, veto);
     yield {
       ...rest,
       position,
