@@ -224,3 +224,21 @@ scripted('a plan says so if the server does not show kinds', async (_, tree) => 
   assert.match((await notesOf({ ...tree, read })).join(), /those in \/copy become persistent/);
   assert.deepEqual(await notesOf(tree), []);
 });
+
+scripted('no cancel comes between a znode and a value that fills its request', async (zk, tree) => {
+  const data = new Uint8Array(tree.requestBytesMax - 30);
+  await zk.setData('/app', data);
+  await zk.create('/app/a');
+  let isCancelled = false;
+  const cancelling: LiveTree = {
+    ...tree,
+    observer: () => assert.ok(!isCancelled, 'cancelled'),
+    async write(writes) {
+      const outcome = await tree.write(writes);
+      isCancelled ||= 'zxid' in outcome;
+      return outcome;
+    },
+  };
+  await assert.rejects(write(cancelling, copy), /cancelled/);
+  assert.equal((await zk.exists('/copy'))?.dataLength, data.length);
+});

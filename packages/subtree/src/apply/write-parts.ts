@@ -28,10 +28,12 @@ export async function writeParts(
   const expectations = new Expectations(plan);
   let unreported = 0;
   for (const part of plan.schedule.parts) {
-    advance(unreported);
+    const isSecondHalf = part.writes[0]?.isSecondHalf === true;
+    if (!isSecondHalf) advance(unreported);
     let writes = plan.isUnconditional ? part.writes : expectations.addTo(part);
     const isExact = plan.isExact && !writes[0]?.isPlain;
-    const index = isExact ? -1 : await findUnexpected(tree, writes);
+    const index =
+      isExact || (isSecondHalf && writes.length === 1) ? -1 : await findUnexpected(tree, writes);
     if (index !== -1) throw new RefusedPartError({ code: ErrorCode.badVersion, index }, writes);
     let goneCount = 0;
     while (writes.length > 0) {
@@ -48,7 +50,7 @@ export async function writeParts(
       writes = rest;
     }
     written.editCount += part.editCount - goneCount;
-    unreported = part.editCount;
+    unreported = part.editCount + (isSecondHalf ? unreported : 0);
   }
 }
 

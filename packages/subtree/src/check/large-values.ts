@@ -24,7 +24,8 @@ export function divideUnit(
   if (whole !== null) return [whole];
   if (last.op !== 'create' && last.op !== 'setData') return null;
   const version = last.op === 'create' ? 0 : (last.raiseTo ?? last.version + 1);
-  const second = alone(unit, { op: 'setData', path: last.path, data: last.data, version }, room);
+  const value = { op: 'setData', path: last.path, data: last.data, version } as const;
+  const second = alone(unit, { ...value, isSecondHalf: true }, room);
   // Between the two, an existing znode keeps its value if that has room.
   for (const data of edit.type === 'set' ? [edit.from, null] : [null]) {
     const writes = unit.writes.with(-1, { ...last, data });

@@ -84,6 +84,8 @@ export type Write = {
   readonly tag?: ChangeTag | undefined;
   /** Whether it has no room in a multi. It is sent alone, and without its expectation. */
   readonly isPlain?: boolean;
+  /** Whether it brings the value that had no room in the part before. No cancel stops it. */
+  readonly isSecondHalf?: boolean;
 } & (
   | ({ readonly op: 'create'; readonly raiseTo?: number } & Content)
   | {

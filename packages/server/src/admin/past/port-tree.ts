@@ -1,6 +1,6 @@
 /** Lends the session of a request to another thread. */
 import type { MessagePort } from 'node:worker_threads';
-import type { LiveTree, Phase } from '@meerkat/subtree';
+import type { LiveTree, Phase, Write } from '@meerkat/subtree';
 import { adminLimits } from '../base/limits.ts';
 
 type Method = 'sync' | 'read' | 'children' | 'write';
@@ -17,7 +17,7 @@ export function serveTree(tree: LiveTree, port: MessagePort): Promise<never> {
     const observe = (): void => tree.observer?.(...(progress as [Phase, number]));
     const answer = async ([id, method, args]: Call): Promise<void> => {
       if (method === 'observer') progress = args;
-      observe();
+      if (method !== 'write' || !(args[0] as Write[])[0]?.isSecondHalf) observe();
       if (method === 'observer') return;
       const run = tree[method] as (...args: unknown[]) => Promise<unknown>;
       port.postMessage([id, await run(...args)] satisfies Result);
