@@ -18,11 +18,12 @@ export class PathMap<Value> implements ReadonlyMap<string, Value> {
   }
 
   get(key: string): Value | undefined {
-    return this.#values.get(this.#find(key));
+    return this.#values.size === 0 ? undefined : this.#values.get(this.#find(key));
   }
 
   has(key: string): boolean {
-    return this.#values.has(this.#find(key));
+    // An empty map needs no hash of the key.
+    return this.#values.size > 0 && this.#values.has(this.#find(key));
   }
 
   set(key: string, value: Value): this {

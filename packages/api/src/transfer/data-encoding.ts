@@ -15,7 +15,7 @@ export function encodeData(bytes: Uint8Array | null): ZnodeData {
 /** The reverse of {@link encodeData}. Returns undefined if the data is not valid base64. */
 export function decodeData({ data, encoding }: ZnodeData): Uint8Array | null | undefined {
   if (data === null) return null;
-  if (encoding === 'utf8') return new TextEncoder().encode(data);
+  if (encoding === 'utf8') return encoder.encode(data);
   let binary: string;
   try {
     binary = atob(data);
@@ -36,5 +36,6 @@ function textOf(bytes: Uint8Array): string | null {
 
 /** Keeps a byte order mark, so that the text gives the same bytes again. */
 const strictUtf8 = new TextDecoder('utf-8', { fatal: true, ignoreBOM: true });
+const encoder = new TextEncoder();
 const controlCharacter = /[^\P{Cc}\t\n\r]/u;
 const argumentsMax = 8192;

@@ -62,8 +62,16 @@ export function plainBytes(write: Write, chroot: string): number {
 export const multiBytes: number = 17 + expectationSizes.markerBytes;
 
 function aclBytes(acl: readonly Acl[]): number {
-  return acl.reduce((sum, { id }) => sum + 12 + utf8Bytes(id.scheme) + utf8Bytes(id.id), 4);
+  let bytes = knownAclBytes.get(acl);
+  if (bytes === undefined) {
+    bytes = acl.reduce((sum, { id }) => sum + 12 + utf8Bytes(id.scheme) + utf8Bytes(id.id), 4);
+    knownAclBytes.set(acl, bytes);
+  }
+  return bytes;
 }
+
+/** Most znodes share one ACL. */
+const knownAclBytes = new WeakMap<readonly Acl[], number>();
 
 /** The MultiHeader, the length of the path, the version or flags, and the expectation. */
 const operationBytes = 17 + expectationSizes.entryBytes;

@@ -24,6 +24,8 @@ export class Rehearsal {
   readonly #tried = new PathSet();
   readonly #aclKeys = new WeakMap<readonly Acl[], string>();
   #trials: Trial[] = [];
+  /** Most writes are like the one before, and need no key. */
+  #last: readonly unknown[] = [];
 
   constructor(tree: LiveTree) {
     this.#tree = tree;
@@ -91,6 +93,10 @@ export class Rehearsal {
     guard: readonly Acl[] | undefined,
   ): boolean {
     const kind = 'kind' in write ? write.kind : '';
+    const last = this.#last;
+    if (guard && last[0] === write.op && last[1] === kind && last[2] === own && last[3] === guard)
+      return false;
+    this.#last = [write.op, kind, own, guard];
     // An ACL that the session cannot read may be any.
     const guardKey = guard === undefined ? guardOf(write) : this.#keyOf(guard);
     const key = `${write.op} ${kind} ${own && this.#keyOf(own)} ${guardKey}`;

@@ -73,8 +73,7 @@ export class Schedule {
       if (count > 1 && !this.#takeSteps(path, 'sequence counter', count)) continue;
       for (let i = 0; i < count; i++) units.push(unit);
     }
-    const ownBytes = units.reduce((sum, { writes }) => sum + writesBytes(writes, chroot), 0);
-    const bytes = ownBytes + this.#bytesOfEmptyParents();
+    const bytes = partWritesMax === undefined ? this.#bytesOfOne(units) : Infinity;
     // A transaction is somewhat longer than its request.
     const guards = guard ? [guard] : [];
     const roomBytes = isAtomic ? requestBytesMax - multiBytes : 0.9 * requestBytesMax;
@@ -103,14 +102,16 @@ export class Schedule {
     });
   }
 
-  /** The size of the temporary children that a single transaction needs for its raises. */
-  #bytesOfEmptyParents(): number {
+  /** The size of a single transaction, with the temporary children that its raises need. */
+  #bytesOfOne(units: readonly Part[]): number {
+    const { chroot } = this.#tree;
+    const ownBytes = units.reduce((sum, { writes }) => sum + writesBytes(writes, chroot), 0);
     const parents = new PathSet(this.#counters.parents);
-    if (parents.size === 0) return 0;
+    if (parents.size === 0) return ownBytes;
     for (const { type, path } of this.#plan.edits)
       if (type === 'create') parents.delete(parentOf(path));
     const writes = [...parents].flatMap((path) => this.#counters.mayAdd(path));
-    return writesBytes(writes, this.#tree.chroot);
+    return ownBytes + writesBytes(writes, chroot);
   }
 
   #unitsOf(edit: Exclude<Edit, { type: 'setAcl' }>): SizedPart[] {

@@ -97,9 +97,9 @@ export function* parseExport(
   let inferredCounters: PathMap<number> | null = null;
   let sizeAtHeader = 0;
   let number = 0;
-  for (const [line] of text.matchAll(lines)) {
+  for (const line of linesOf(text)) {
     number++;
-    if (line.trim() === '') continue;
+    if (line === '') continue;
     const fields = parseObject(line);
     if (fields === null) throw new ExportFormatError(number, 'it is not a JSON object of a znode');
     if ('error' in fields) throw new ExportFormatError(number, 'the export has failed there');
@@ -114,8 +114,9 @@ export function* parseExport(
     }
     const znode = znodeOf(fields);
     if (typeof znode === 'string') throw new ExportFormatError(number, znode);
-    if (paths.has(znode.path)) throw new ExportFormatError(number, 'its path is repeated');
-    if (paths.add(znode.path).size > znodesMax)
+    if (paths.size === paths.add(znode.path).size)
+      throw new ExportFormatError(number, 'its path is repeated');
+    if (paths.size > znodesMax)
       throw new ExportFormatError(number, `the export has over ${znodesMax} znodes`);
     if (header?.export === formatVersion || 'counter' in fields || 'kind' in fields) {
       yield header?.kinds === false && !('kind' in fields) ? { ...znode, unknown: 'kind' } : znode;
@@ -130,10 +131,19 @@ export function* parseExport(
   return gaps;
 }
 
+/** Yields the lines of a text without the white space around them, one at a time. */
+function* linesOf(text: string): Generator<string> {
+  for (let start = 0; start < text.length;) {
+    const end = text.indexOf('\n', start) + 1 || text.length;
+    yield text.slice(start, end).trim();
+    start = end;
+  }
+}
+
 /** Returns for each parent the number after the highest one in the names of its children. */
 function countersFromNames(text: string): PathMap<number> {
   const counters = new PathMap<number>();
-  for (const [line] of text.matchAll(lines)) {
+  for (const line of linesOf(text)) {
     const { path } = (/\d{10}"/.test(line) && parseObject(line)) || {};
     if (typeof path !== 'string' || !/^\d{10}$/.test(path.slice(-10))) continue;
     const [parent, counter] = [parentOf(path), Number(path.slice(-10)) + 1];
@@ -164,7 +174,6 @@ function hasMuchStructure(line: string): boolean {
 }
 
 const formatVersion = 2;
-const lines = /[^\n]*\n|[^\n]+/g;
 const counterMax = 2 ** 31 - 1;
 const ttlMsMax = 2 ** 40 - 1;
 
@@ -180,7 +189,7 @@ function checkCount(end: unknown, found: number, line: number): void {
 function parseObject(line: string): Record<string, unknown> | null {
   if (hasMuchStructure(line)) return null;
   try {
-    const value: unknown = JSON.parse(line.trim());
+    const value: unknown = JSON.parse(line);
     return isObject(value) ? value : null;
   } catch {
     return null;

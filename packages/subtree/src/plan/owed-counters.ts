@@ -14,6 +14,7 @@ interface Debt {
   earlierCounter: number;
   plan: number;
   hasNewChild: boolean;
+  hasNumberedChild: boolean;
 }
 
 /** What the last plan of a series does about the counters that are still too low. */
@@ -25,8 +26,8 @@ export interface Settlement {
 }
 
 /**
- * The counters that a series cannot raise while it creates their znodes. Each child advances one,
- * so only the last plan knows how many numbers are missing.
+ * The counters that a series has yet to bring to their minimums. Each child advances one, so only
+ * the last plan knows how many numbers are missing of those that no create can raise.
  */
 export class OwedCounters {
   readonly #debts = new PathMap<Debt>();
@@ -42,16 +43,32 @@ export class OwedCounters {
 
   add(path: string, counter: number, minimum: number, isInferred: boolean): void {
     if (counter >= minimum) return;
-    const debt = { minimum, isInferred, counter, earlierCounter: counter, hasNewChild: false };
-    this.#debts.set(path, { ...debt, plan: this.#plan });
+    this.#debts.set(path, {
+      minimum,
+      isInferred,
+      counter,
+      earlierCounter: counter,
+      plan: this.#plan,
+      hasNewChild: false,
+      hasNumberedChild: false,
+    });
+  }
+
+  /** Removes a debt, and returns whether the planned children had left it open. */
+  remove(path: string): boolean {
+    return this.#debts.delete(path);
   }
 
   onCreate(path: string): void {
-    const debt = this.isEmpty ? undefined : this.#debts.get(parentOf(path));
+    if (this.isEmpty) return;
+    const parent = parentOf(path);
+    const debt = this.#debts.get(parent);
     if (debt === undefined) return;
     if (debt.plan !== this.#plan) [debt.plan, debt.earlierCounter] = [this.#plan, debt.counter];
     debt.hasNewChild = true;
-    if (++debt.counter >= debt.minimum) this.#debts.delete(parentOf(path));
+    // Between two transactions, another client could get the number of such a child.
+    debt.hasNumberedChild ||= /^\d{10}$/.test(path.slice(-10));
+    if (++debt.counter >= debt.minimum && !debt.hasNumberedChild) this.#debts.delete(parent);
   }
 
   /** Without `raise`, each missing number takes a temporary child, up to `stepsMax` in all. */
@@ -60,6 +77,7 @@ export class OwedCounters {
     let stepsLeft: number = subtreeLimits.stepsMax;
     for (const [path, debt] of this.#debts) {
       const { minimum, counter, isInferred } = debt;
+      if (counter >= minimum) continue;
       const steps = raises === 'all' ? 0 : minimum - counter;
       if (steps <= stepsLeft) {
         stepsLeft -= steps;

@@ -91,8 +91,6 @@ export class Placement {
     [this.#znodes, this.#bytes] = [[], 0];
     const present = new Present(this.#tree);
     const unreadable = await this.#read(present, znodes);
-    const hasCounters = znodes.some(({ description }) => description.createCounter > 0);
-    const raises = hasCounters ? await this.#raises() : 'none';
     const draft: Draft = { edits: [], conflicts: [], notes: [], minimums: new PathMap() };
     this.#owed.beginPlan();
     for (const znode of znodes) {
@@ -103,8 +101,9 @@ export class Placement {
       else if ('reason' in step) draft.conflicts.push(step);
       else draft.edits.push(step);
       if (existing !== undefined) this.#keepExisting(znode, existing, draft);
-      else if (!unreadable.has(path)) this.#keepNew(znode, raises, draft);
+      else if (!unreadable.has(path)) this.#keepNew(znode, draft);
     }
+    if (!this.#owed.isEmpty) await this.#raiseNew(znodes, present, draft);
     return {
       ...draft,
       ...(isLast && (await this.#finish(draft))),
@@ -116,17 +115,26 @@ export class Placement {
   }
 
   /** Plans the numbers of a znode that is created. */
-  #keepNew(znode: PlacedZnode, raises: Abilities['raises'], { minimums }: Draft): void {
+  #keepNew(znode: PlacedZnode, { minimums }: Draft): void {
     const { path, description, version, isLeaf } = znode;
-    const { acl, kind, createCounter, unknown } = description;
+    const { acl, createCounter, unknown } = description;
     if (!isLeaf || createCounter > 0) this.#planned.set(path, acl);
     this.#owed.onCreate(path);
     this.#lacksKinds ||= unknown === 'kind';
-    // Servers delete a used container without children, and its counter with it.
-    const isOneStep = raises !== 'none' || (kind === 'container' && isLeaf);
-    if (version !== undefined || (createCounter > 0 && isOneStep))
-      minimums.set(path, { version: version ?? 0, aversion: 0, createCounter });
+    if (version !== undefined) minimums.set(path, { version, aversion: 0, createCounter });
     else this.#owed.add(path, 0, createCounter, unknown === 'kindAndCounter');
+  }
+
+  /** Lets the creates of a plan raise the counters that their children in it leave owed. */
+  async #raiseNew(znodes: readonly PlacedZnode[], present: Present, draft: Draft): Promise<void> {
+    const canRaise = (await this.#raises()) !== 'none';
+    for (const { path, description, isLeaf } of znodes) {
+      const { kind, createCounter } = description;
+      // Servers delete a used container without children, and its counter with it.
+      const isOneStep = canRaise || (kind === 'container' && isLeaf);
+      if (createCounter > 0 && isOneStep && !present.znodes.has(path) && this.#owed.remove(path))
+        draft.minimums.set(path, { version: 0, aversion: 0, createCounter });
+    }
   }
 
   #keepExisting({ path, description }: PlacedZnode, existing: LiveZnode, { notes }: Draft): void {
@@ -154,10 +162,12 @@ export class Placement {
 
   /** Reads the znodes and their parents, except for those below a znode that is to be created. */
   async #read(present: Present, znodes: readonly PlacedZnode[]): Promise<PathSet> {
+    if (this.#planned.has(this.#root)) return new PathSet();
     const [listed, belowNew] = [new PathSet(), new PathSet()];
-    for (const { path } of znodes) {
+    for (const { path, isLeaf } of znodes) {
       const parent = parentOf(path);
-      (this.#planned.has(parent) || belowNew.has(parent) ? belowNew : listed).add(path);
+      if (!this.#planned.has(parent) && !belowNew.has(parent)) listed.add(path);
+      else if (!isLeaf) belowNew.add(path);
     }
     const paths = [...listed];
     // The tops come first, so that nothing is read below those that are missing.
