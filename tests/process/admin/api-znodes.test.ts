@@ -218,9 +218,10 @@ describe('znodes over HTTP', () => {
       await refused(api.import('path=/to', body), 400, 'BADARGUMENTS');
     }
     await refused(api.send('GET', '/export?path=/to'), 404, 'NONODE');
-    assert.deepEqual(await accepted(api.import('path=/to', text)), { ...plan, applied: true });
+    const { change, ...report } = await accepted<ImportReport>(api.import('path=/to', text));
+    assert.deepEqual([report, typeof change], [{ ...plan, applied: true }, 'string']);
     await zk.setData('/to/n3', 'other');
-    assert.equal((await accepted<ImportReport>(api.import('path=/to', text))).conflicts, 1);
+    assert.equal((await accepted<ImportReport>(api.import('path=/to', text), 409)).conflicts, 1);
     assert.equal((await accepted<ImportReport>(api.import('path=/to&overwrite', text))).changed, 1);
     const copy = await api.send('GET', '/export?path=/to');
     assert.deepEqual(copy.text.split('\n').slice(1, -2), text.split('\n').slice(1, -2));

@@ -25,7 +25,7 @@ export async function* exportTree(
   tree: ReadableTree,
   root: string,
   job: ExportJob,
-): AsyncGenerator<string> {
+): AsyncGenerator<string, void> {
   const source = await SourceWalk.begin(tree, root);
   let hasHeader = false;
   for await (const znodes of readSource(tree, root, job, source)) {
