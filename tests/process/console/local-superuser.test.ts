@@ -63,8 +63,13 @@ peerTest('the link of npm start signs its account in', ['chromium'], async (suit
     await assert.rejects(zk.sync('/'));
   });
 
-  await suite.test('the sign-out forgets the key', async () => {
-    await signOut(page);
+  await suite.test('the sign-out forgets the key, in each window', async () => {
+    const second = await page.context().newPage();
+    await second.goto(`${url}/ui/#/tree?path=/secret`);
+    await see(second, 'hidden');
+    await Promise.all([second.waitForEvent('load'), signOut(page)]);
+    await see(second, 'Sign in');
+    assert.doesNotMatch(await second.content(), /hidden<|Local user/);
     await page.reload();
     await visit(page, 'tree?path=/secret');
     await see(page, 'You cannot read');

@@ -111,6 +111,22 @@ peerTest('the console follows and stops long jobs', ['chromium', 'gcc'], async (
     await dialog.waitFor({ state: 'detached' });
   });
 
+  await suite.test('a copy whose source changes behind it says so, with its undo', async () => {
+    await createTasks(zk, '/source', 3000);
+    await previewTransfer(page, 'Copy', '/source', '/stale');
+    await see(dialog, 'to create');
+    await holdHalfway('/stale', () => button(dialog, 'Copy').click());
+    const written = zk.setData('/source/task-000000', 'later');
+    disk.delay(400);
+    await written;
+    disk.delay(0);
+    const notice = page.getByRole('alert').filter({ hasText: 'Copied /source to /stale.' });
+    await see(notice, '/source/task-000000 has changed during the copy.');
+    await button(notice, 'Undo').click();
+    await see(dialog, 'This deletes 3,001 znodes.');
+    await closeDialog(dialog);
+  });
+
   await suite.test('leaving the screen stops a job, and the next one says so', async () => {
     await openAction(page, '/tasks', 'Delete');
     await holdHalfway('/tasks', () => confirmDeletion(dialog));
