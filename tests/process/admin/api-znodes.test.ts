@@ -224,6 +224,9 @@ describe('znodes over HTTP', () => {
     assert.equal((await accepted<ImportReport>(api.import('path=/to', text), 409)).conflicts, 1);
     assert.equal((await accepted<ImportReport>(api.import('path=/to&overwrite', text))).changed, 1);
     const copy = await api.send('GET', '/export?path=/to');
-    assert.deepEqual(copy.text.split('\n').slice(1, -2), text.split('\n').slice(1, -2));
+    assert.deepEqual(copy.text.split('\n').slice(2, -2), text.split('\n').slice(2, -2));
+    // The first transaction raises the root's counter, and the children of later ones advance it.
+    const counter = /^{"path":"\/","data":"","counter":(\d+)}$/m.exec(copy.text)?.[1];
+    assert.ok(Number(counter) >= 51, counter);
   });
 });
