@@ -70,14 +70,15 @@ export function printPlan(plan: PlanReport, options: WritingOptions, past: Plann
 export function printResult(
   plan: PlanReport,
   zxids: readonly Zxid[],
-  { json }: WritingOptions,
+  { json, resume }: WritingOptions,
   undo: string | null,
 ): void {
   if (json) return printJson({ written: zxids.map(formatZxid), undo, changed: true });
   const done = Object.entries(verbs).flatMap(([type, [, verb]]) =>
     ifAny(plan.counts[type as Edit['type']], (count) => `${verb} ${counted(count, 'znode')}`),
   );
-  const hint = undo === null || done.length === 0 ? '' : ` To take it back: ${undo}`;
+  // The undo of a resumed run has the edits of the earlier runs too.
+  const hint = undo === null || (done.length === 0 && !resume) ? '' : ` To take it back: ${undo}`;
   printLine(`${done.join(', ') || 'written'} at ${rangeOf(zxids)}.${hint}`);
 }
 

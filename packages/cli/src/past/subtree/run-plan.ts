@@ -131,8 +131,10 @@ async function runInFolder(
     const { report, zxids, written } = await (journal === null
       ? begin(run, session.client, planner)
       : finishRun(run, journal));
-    if (written !== undefined && zxids.length > 0)
-      printResult(report, zxids, options, await undoCommand(written));
+    // A resumed run may only have deleted the progress znode, and so has ended the change.
+    const own = zxids.length === 0 && options.resume ? (written?.zxids ?? []) : zxids;
+    if (written !== undefined && own.length > 0)
+      printResult(report, own, options, await undoCommand(written));
     return options.apply && report.skipped.length > 0 ? 1 : 0;
   } finally {
     process.off('SIGINT', interrupt);
