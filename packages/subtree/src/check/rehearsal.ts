@@ -35,7 +35,7 @@ export class Rehearsal {
   add(plan: EditPlan, parts: readonly Part[]): void {
     const created = new PathMap<readonly Acl[]>();
     const plannedAcl = (path: string) => created.get(path) ?? plan.plannedAcls?.get(path);
-    const earlyAcls = new PathMap<readonly Acl[]>();
+    const earlyAcls = new PathMap(plan.earlyAcls);
     for (const { writes, lastEdit } of parts) {
       for (const write of writes) {
         // The ability to raise is all that this needs.

@@ -14,6 +14,8 @@ export class RepairSchedule {
   readonly #raise: boolean;
   #branch = new PathMap<Shared>();
   #isCurtainClosed = false;
+  /** Only the root of a curtain gets an ACL before the plans of its children. */
+  readonly #earlyAcls: (readonly [string, readonly Acl[]])[] = [];
 
   /** @param raise false lets versions and counters start again */
   constructor(tree: LiveTree, raise: boolean) {
@@ -40,9 +42,17 @@ export class RepairSchedule {
         return [path, { znode: present.get(path), minimum: minimums.get(path), isPlanned }];
       }),
     );
+    const earlyAcls = [...this.#earlyAcls];
     for (const edit of [...earlierEdits, ...plan.edits]) {
       const shared = this.#branch.get(edit.path);
       if (shared !== undefined && edit.type === 'create') shared.create = edit;
+      if (
+        shared !== undefined &&
+        edit.type === 'setAcl' &&
+        edit.isEarly &&
+        plan.curtain?.path === edit.path
+      )
+        this.#earlyAcls.push([edit.path, edit.to]);
     }
     await this.#postpone(plan, minimums);
     const curtain = plan.curtain && {
@@ -50,7 +60,7 @@ export class RepairSchedule {
       isClosed: plan.curtain.isClosed || this.#isCurtainClosed,
       staysClosed: paths.length > 0,
     };
-    return { ...plan, present, minimums, plannedAcls, earlierEdits, curtain };
+    return { ...plan, present, minimums, plannedAcls, earlyAcls, earlierEdits, curtain };
   }
 
   /** Records a transaction of the last plan. */

@@ -21,6 +21,8 @@ export interface EditPlan {
   readonly notes: readonly PlanNote[];
   /** The ACLs of the parents that the earlier plans of a series create. */
   readonly plannedAcls?: ReadonlyMap<string, readonly Acl[]>;
+  /** The ACLs that the earlier plans of a repair set before the values of their znodes. */
+  readonly earlyAcls?: Iterable<readonly [string, readonly Acl[]]>;
   /** The counters among `minimums` as the earlier plans of a series leave them. */
   readonly plannedCounters?: ReadonlyMap<string, number>;
   /** The walk that has read the source of a copy. */
