@@ -171,8 +171,8 @@ export const subtreeMutants: readonly Mutant[] = [
     fault: 'the znodes of a move begin with version 0',
     detectedBy: { violation: 'a move continues versions' },
     file: 'subtree/plan/plan-copy.ts',
-    find: '{ ...znode, aversion: 0 }',
-    replace: '{ ...znode, version: 0, aversion: 0 }',
+    find: 'copy.place(path, znode, znode.version)',
+    replace: 'copy.place(path, znode, 0)',
   },
   {
     name: 'counters-raised-last',
