@@ -105,7 +105,10 @@ export const seriesFiles = filesIn('packages/simulator/src', [
 ]);
 
 /** Both commands run these files, each with its share of the seeds or releases. */
-export const dividedFiles = [...seriesFiles, ...filesIn('tests/process/promises', ['stored-data'])];
+export const dividedFiles = [
+  ...seriesFiles,
+  ...filesIn('tests/process', ['promises/stored-data', 'judge']),
+];
 
 /**
  * The share of each command. A range begins again at 1 if its test asserts something that only
@@ -129,6 +132,7 @@ const shares = {
   QUOTA_SEEDS: { quick: '1..6', integration: '7..40' },
   ORDER_SEEDS: { quick: '1..30', integration: '31..150' },
   MODEL_SEEDS: { quick: '1..3', integration: '4..25' },
+  JUDGE_SEEDS: { quick: '1..8', integration: '9..50' },
   RELEASES: { quick: 'newest', integration: 'earlier' },
 };
 
