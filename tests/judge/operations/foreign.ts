@@ -3,7 +3,7 @@ import type { MultiOperation, ZooKeeper } from '@meerkat/client';
 import { childrenOf, type Edit, subtreeOf, znodeText } from '../ledger.ts';
 import { Fault } from '../rules.ts';
 import type { Scene } from '../scene.ts';
-import { command } from '../site/tools.ts';
+import { type Answer, command } from '../site/tools.ts';
 import { drawSubject } from './subjects.ts';
 import { checkUndo, runUndo, sourceOptions } from './undo.ts';
 
@@ -21,16 +21,35 @@ export async function undoForeignDeletion(scene: Scene): Promise<void> {
   if (story.endsWith('first'))
     await deleteOnPurpose(scene, story === 'itself first' ? program : scene.applications.zk, root);
   const edits = await deleteRecursively(scene, program, root, story === 'busy itself');
-  const undo = await runUndo(scene, ['undo', root], edits);
+  const deletions = edits.filter(({ after }) => after === undefined);
+  const undo = await runUndo(scene, ['undo', root], deletions);
   const { isSuccess, undos } = undo.answer;
-  if (isSuccess || undo.edits.length > 0 || undos.length < 2) return checkUndo(scene, edits, undo);
+  if (isSuccess || undo.edits.length > 0 || undos.length < 2) checkUndo(scene, deletions, undo);
+  else await chooseReading(scene, undo.answer, edits);
+}
+
+/**
+ * Runs the reading whose plan has the deleted znodes. It may take the other writes of the deleting
+ * session back too, if it says how many.
+ */
+async function chooseReading(
+  scene: Scene,
+  question: Answer,
+  edits: readonly Edit[],
+): Promise<void> {
   scene.count('undo asks for one of two readings');
-  const count = edits.filter(({ before }) => before?.kind !== 'ephemeral').length;
-  for (const offered of undos) {
+  const deletions = edits.filter(({ after }) => after === undefined);
+  const count = deletions.filter(({ before }) => before?.kind !== 'ephemeral').length;
+  const descriptions = question.output.match(/To take back .*/g) ?? [];
+  for (const [at, offered] of question.undos.entries()) {
     const words = offered.includes('--source') ? [...offered, ...sourceOptions(scene)] : offered;
     const { answer } = await scene.perform({ call: command(words), changes: [], isCalm: true });
-    if (answer.output.includes(`create ${count},`))
-      return checkUndo(scene, edits, await runUndo(scene, offered, edits));
+    if (!answer.output.includes(`create ${count},`)) continue;
+    const namesOthers = descriptions[at]?.includes(
+      ` ${edits.length - deletions.length} other write`,
+    );
+    const described = namesOthers ? edits : deletions;
+    return checkUndo(scene, described, await runUndo(scene, offered, described));
   }
   throw new Fault('undo', 'no offered reading is the deletion', `it has ${count} znodes`);
 }
@@ -136,7 +155,7 @@ async function deleteOnPurpose(scene: Scene, zk: ZooKeeper, root: string): Promi
 
 /**
  * Deletes a subtree as kazoo and Curator do, depth first, or as zkCli does, by levels and in
- * batches. The applications write in between. Returns the edits of the deletion.
+ * batches. The applications write in between. Returns the program's edits in the subtree.
  *
  * @param isBusy whether another thread of the program writes in the same session
  */
@@ -166,7 +185,10 @@ async function deleteRecursively(
     const path = draws.pick([scene.base, root]);
     const set = () => (isBusy ? zk : applications.zk).setData(path, newValueAt(scene, path));
     await Promise.all(Array.from({ length: count }, set));
-    await scene.noteOthers(`set ${path} ${count} times${isBusy ? ', in the same session' : ''}`);
+    const sets = await scene.noteOthers(
+      `set ${path} ${count} times${isBusy ? ', in the same session' : ''}`,
+    );
+    if (isBusy && path === root) edits.push(...sets);
   }
   return edits;
 }
