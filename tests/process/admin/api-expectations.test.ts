@@ -62,6 +62,15 @@ test('Meerkat-Expect binds a write to one znode', async (suite) => {
     assert.equal(await zk.exists(path), null);
   });
 
+  await suite.test('a value that fills a plain request can be created', async () => {
+    const { status } = await request(`${url}/api/v1/znodes/new`, {
+      method: 'PUT',
+      headers: { 'if-none-match': '*', 'meerkat-expect': 'aversion=0' },
+      json: { data: 'x'.repeat(zk.requestBytesMax - 55) },
+    });
+    assert.equal(status, 201);
+  });
+
   await suite.test('a value that fills a plain request can be saved', async () => {
     await zk.create('/full');
     for (const [version, spareBytes] of [0, 41, 42].entries()) {

@@ -33,7 +33,7 @@ test('an export keeps the kind, the TTL, the counter and the readers', () => {
 });
 
 test('only in the first format do counters follow from the names of children', () => {
-  const paths = ['/', '/n-0000000009', '/m0000000004', '/x9999999999', '/a', '/a/000000001'];
+  const paths = ['/', '/n-0000000009', '/m0000000004', '/run-1799551836', '/a', '/a/000000001'];
   const lines = paths.map((path) => JSON.stringify({ path, data: '0000000077' })).join('\n');
   const countersIn = (format: number) =>
     parsed(`{"export":${format}}\n${lines}\n{"end":{}}`).map((znode) => znode.createCounter);

@@ -140,15 +140,17 @@ function* linesOf(text: string): Generator<string> {
   }
 }
 
-/** Returns for each parent the number after the highest one in the names of its children. */
+/**
+ * Returns for each parent the number after the highest one in the names of its children. Ten digits
+ * without a leading zero are far more likely a Unix time, which would use up most of the counter.
+ */
 function countersFromNames(text: string): PathMap<number> {
   const counters = new PathMap<number>();
   for (const line of linesOf(text)) {
     const { path } = (/\d{10}"/.test(line) && parseObject(line)) || {};
-    if (typeof path !== 'string' || !/^\d{10}$/.test(path.slice(-10))) continue;
+    if (typeof path !== 'string' || !/^0\d{9}$/.test(path.slice(-10))) continue;
     const [parent, counter] = [parentOf(path), Number(path.slice(-10)) + 1];
-    if (counter <= counterMax && counter > (counters.get(parent) ?? 0))
-      counters.set(parent, counter);
+    if (counter > (counters.get(parent) ?? 0)) counters.set(parent, counter);
   }
   return counters;
 }

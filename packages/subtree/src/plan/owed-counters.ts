@@ -13,7 +13,6 @@ interface Debt {
   /** Its value before the current plan. */
   earlierCounter: number;
   plan: number;
-  hasNewChild: boolean;
   hasNumberedChild: boolean;
 }
 
@@ -49,7 +48,6 @@ export class OwedCounters {
       counter,
       earlierCounter: counter,
       plan: this.#plan,
-      hasNewChild: false,
       hasNumberedChild: false,
     });
   }
@@ -65,7 +63,6 @@ export class OwedCounters {
     const debt = this.#debts.get(parent);
     if (debt === undefined) return;
     if (debt.plan !== this.#plan) [debt.plan, debt.earlierCounter] = [this.#plan, debt.counter];
-    debt.hasNewChild = true;
     // Between two transactions, another client could get the number of such a child.
     debt.hasNumberedChild ||= /^\d{10}$/.test(path.slice(-10));
     if (++debt.counter >= debt.minimum && !debt.hasNumberedChild) this.#debts.delete(parent);
@@ -77,17 +74,17 @@ export class OwedCounters {
     let stepsLeft: number = subtreeLimits.stepsMax;
     for (const [path, debt] of this.#debts) {
       const { minimum, counter, isInferred } = debt;
-      if (counter >= minimum) continue;
+      // Names tell nothing about a counter that is in use, unless such children are added.
+      if (counter >= minimum || (isInferred && !debt.hasNumberedChild)) continue;
       const steps = raises === 'all' ? 0 : minimum - counter;
       if (steps <= stepsLeft) {
         stepsLeft -= steps;
         const before = debt.plan === this.#plan ? debt.earlierCounter : counter;
         settlement.advanced.push([path, minimum, before]);
-      } else if (raises === 'new' && !isInferred) {
+      } else if (raises === 'new' && !isInferred && debt.hasNumberedChild) {
         const reason = `exists with the sequence counter ${counter}, which only a superuser can raise to ${minimum}: choose a new path, or delete it first`;
         settlement.conflicts.push({ path, reason, code: ErrorCode.noAuth });
-      } else if (!isInferred || debt.hasNewChild)
-        settlement.notes.push({ type: 'lowCounter', path });
+      } else settlement.notes.push({ type: 'lowCounter', path });
     }
     return settlement;
   }

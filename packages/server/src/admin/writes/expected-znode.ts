@@ -24,8 +24,13 @@ type Expected<Op> = Omit<Extract<MultiOperation, { op: Op }>, 'op'> & { expect: 
 export async function createExpected(
   zk: ZooKeeper,
   create: Expected<'create'>,
+  hasRoom = true,
 ): Promise<{ path: string; stat: Stat }> {
   await requireExpected(zk, parentOf(create.path), create.expect);
+  if (!hasRoom) {
+    const { path, data = null, expect: _, ...options } = create;
+    return zk.createWithStat(path, data, options);
+  }
   const [result] = await zk.multi([{ op: 'create', ...create, withStat: true }]);
   assert(result?.op === 'create', 'a multi has the results of its operations');
   const { path, stat } = result;

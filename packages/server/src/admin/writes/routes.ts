@@ -80,6 +80,9 @@ function putRoute(
     const { 'if-match': ifMatch, 'if-none-match': ifNoneMatch } = request.headers;
     const expect = expectationOf(request.headers);
     if (ifNoneMatch === '*') {
+      // The ACL of a create is shorter as a record than as JSON.
+      const otherBytes = createFieldsBytes + Buffer.byteLength(JSON.stringify(fields.acl ?? ''));
+      const hasRoom = requestBytes + otherBytes + conditionBytes <= requestBytesMax;
       if (ifMatch !== undefined) {
         const message = 'If-Match and If-None-Match contradict each other.';
         throw new ApiError('BADARGUMENTS', message, 'Send only one of them.');
@@ -88,7 +91,7 @@ function putRoute(
       const created = await sessions.run(request, (zk) =>
         expect === undefined
           ? zk.createWithStat(path, data, options)
-          : createExpected(zk, { path, data, ...options, expect }),
+          : createExpected(zk, { path, data, ...options, expect }, hasRoom),
       );
       reply.code(201).header('ETag', '"0"');
       return { path: created.path, stat: statOf(created.stat) };
@@ -111,6 +114,8 @@ function putRoute(
 
 /** The size of a setData without its path and data. */
 const requestFieldsBytes = 20;
+/** What a create has beyond that: the open ACL, and a TTL. */
+const createFieldsBytes = 35;
 
 /** A body is bytes, validated JSON, or missing. */
 function contentOf(body: unknown): { data: Uint8Array | null; fields: Partial<ZnodeBody> } {

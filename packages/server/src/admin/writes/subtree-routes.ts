@@ -185,6 +185,8 @@ export class SubtreeRoutes {
           const [conflict] = checked.preview.conflicts;
           if (conflict?.code === ErrorCode.noNode && written.editCount > 0) break;
           if (conflict !== undefined) throw conflictError(conflict);
+          // The member may have lagged behind when it counted the znodes.
+          requireRecursive(path, checked.preview.counts.delete, query);
           const root = await readRoot(tree, path);
           requireStat(path, root, expect);
           shown?.requireRoot(path, root);
@@ -212,8 +214,7 @@ export class SubtreeRoutes {
       path,
       await this.#admin.main.ask('subtreeSize', request.visitor, path),
     );
-    if (znodes > 1 && !isSet(query.recursive))
-      throw new ApiError('NOTEMPTY', `${path} has children.`, 'Add ?recursive.');
+    requireRecursive(path, znodes, query);
     if (znodes <= apiLimits.deletedZnodesMax || isSet(query.inParts)) return znodes;
     const message = `Cannot delete ${path}: it has over ${apiLimits.deletedZnodesMax} znodes.`;
     throw new ApiError('TOOLARGE', message, 'If that is meant, add inParts.');

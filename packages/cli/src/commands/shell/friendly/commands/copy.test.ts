@@ -214,11 +214,14 @@ test('after the import of a first format, new items follow the imported ones', a
 
 test('an import refuses an existing znode whose counter or kind it cannot keep', async (t) => {
   const { run, shell, file } = await friendlyScript(t, { '/old': '' });
-  const importing = (flags: string, fields: string) => {
-    writeFileSync(file, `{"export":2}\n{"path":"/","data":"",${fields}}\n{"end":{}}\n`);
+  const importing = (flags: string, fields: string, more = '') => {
+    writeFileSync(file, `{"export":2}\n{"path":"/","data":"",${fields}}\n${more}{"end":{}}\n`);
     return run(`import ${flags} /old ${file}`);
   };
-  assert.match(await importing('', '"counter":9000000'), /only a superuser can raise to 9000000/);
+  const [counter, item] = ['"counter":9000000', '{"path":"/n0008999999"}\n'];
+  assert.match(await importing('', counter, item), /only a superuser can raise to 9000000/);
+  assert.match(await importing('', counter), /counter of \/old stays too low/);
+  assert.equal(shell.exitCode, 0);
   assert.match(await importing('', '"kind":"container"'), /is persistent, but a container in/);
   assert.equal(shell.exitCode, 1);
   assert.match(await importing('-f', '"kind":"container"'), /The kind of \/old differs/);
