@@ -37,8 +37,8 @@ export const archiveLimits = {
   oldDataBytesMax: 536_870_912,
   /** Ephemerals that a query follows in logs that do not list their deletions. */
   followedEphemeralsMax: 4_000_000,
-  /** Estimated memory of the changes that a repair sorts at once: those of about 15,000 znodes. */
-  sortedBytesMax: 12_582_912,
+  /** Estimated memory of the changes that a repair sorts at once: those of about 10,000 znodes. */
+  sortedBytesMax: 8_388_608,
   /** The temporary file of a repair leaves this much of its disk free: two new logs of a server. */
   scratchDiskFreeBytesMin: 134_217_728,
   /** Number of earlier values of a znode in which an undo looks for the one that has returned. */

@@ -395,7 +395,7 @@ const memory = {
   /** Interval in which a busy server, or the loader of a second tree, measures itself, ms. */
   busyIntervalMs: 20,
   /** Garbage of a thread that streams: the undo of a million znodes stays below 300 MB. */
-  streamGarbageBytesMax: 58_720_256,
+  streamGarbageBytesMax: 46_137_344,
   /** The fraction of the limit up to which sessions, watches and a second tree may grow. */
   usableShare: 0.9375,
   /** With less than this fraction of the limit free, a server closes the gaps in its memory. */

@@ -75,7 +75,7 @@ export interface Witness {
 /**
  * Writes the journals of a new repair. They count only when the last file is written.
  *
- * @param pause is awaited between two files, so that a session can send its pings
+ * @param pause is awaited between two files
  */
 export async function beginJournal(
   files: JournalFiles,

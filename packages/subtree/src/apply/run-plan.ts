@@ -8,6 +8,7 @@ import type { Listing, PlanReport } from '../check/repair-report.ts';
 import type { Edit } from '../plan/edit.ts';
 import type { EditConflict } from '../plan/edit-plan.ts';
 import type { StoredPlan } from '../plan/repair-plan.ts';
+import type { LiveTree } from '../tree/live-tree.ts';
 import { beginJournal, type Journal, type JournalFiles, type RepairJournal } from './journal.ts';
 import { planResume, planRollBack, type RestPlan } from './plan-rest.ts';
 import { findProgressPlace } from './progress-znode.ts';
@@ -75,7 +76,9 @@ export async function beginRun(run: PlanRun, repair: CheckedRepair): Promise<Run
   run.show(report);
   if (!options.apply) return { report, zxids: [] };
   const place = hasParts ? await findProgressPlace(tree, run.id, editsOf(plans)) : undefined;
-  const journal = hasParts ? await beginJournal(folder, plans, () => tree.sync()) : undefined;
+  const journal = hasParts
+    ? await beginJournal(folder, plans, journalSteps(tree, plans.length))
+    : undefined;
   const session = await run.beginWriting();
   const record = journal && { journal, progress: { ...journal.progress, session, place } };
   const writer = new RunWriter(tree, options.message, record);
@@ -125,15 +128,26 @@ export async function finishRun(run: PlanRun, journal: RepairJournal): Promise<R
   const progress = { ...first, change, session: await run.beginWriting(), place };
   // The first progress is saved first, because it bars a resume after a roll-back has begun.
   const writer = new RunWriter(tree, options.message, { journal, progress });
+  const step = journalSteps(tree, progresses.length);
   for (const { position, progress } of progresses) {
     folder.writeProgress(position, progress);
-    await tree.sync();
+    await step();
   }
   await writer.write(repair, false).catch(async (error: unknown) => {
     advise(await stopText(run, report, writer, againAdvice))(error);
   });
   folder.remove();
   return { report, zxids: writer.zxids, written: writer.written };
+}
+
+/** Returns a function for the time between two files. Its round trip lets the session ping. */
+function journalSteps(tree: LiveTree, total: number): () => Promise<unknown> {
+  const phase = { name: 'Writing the journal', unit: 'file', total };
+  let done = 0;
+  return () => {
+    tree.observer?.(phase, ++done);
+    return tree.sync();
+  };
 }
 
 /** Says how far a run has come, and how to go on. */
