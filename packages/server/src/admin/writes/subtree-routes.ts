@@ -289,6 +289,11 @@ interface Call {
   readonly subject: Subject;
 }
 
+function requireRecursive(path: string, znodes: number, query: DeleteQuery): void {
+  if (znodes > 1 && !isSet(query.recursive))
+    throw new ApiError('NOTEMPTY', `${path} has children.`, 'Add ?recursive.');
+}
+
 const outdatedCodes: readonly ErrorCode[] = [ErrorCode.noNode, ErrorCode.notEmpty];
 
 /** `Meerkat-Expect` describes the root: of the source, or of the target of an import. */
