@@ -1,5 +1,5 @@
 import type { SnapshotTarget } from '@meerkat/engine';
-import { depthOf, isInSubtree, OpCode, parentOf, type Zxid } from '@meerkat/protocol';
+import { depthOf, isInSubtree, OpCode, PathMap, parentOf, type Zxid } from '@meerkat/protocol';
 import { ArchiveError } from '../base/archive-error.ts';
 import { archiveLimits } from '../base/limits.ts';
 import type { Stamp } from '../base/point.ts';
@@ -28,14 +28,14 @@ export class Subtree {
   readonly #depth: number;
   readonly #paths: ReadonlySet<string> | undefined;
   readonly #bytesMax: number;
-  readonly #znodes = new Map<string, PastZnode>();
+  readonly #znodes = new PathMap<PastZnode>();
   /**
    * Paths by session, for a closeSession that lists none. Includes the children of kept znodes,
    * because their deletion changes the parent's pzxid.
    */
   readonly #ephemerals = new Map<string, Set<string>>();
   /** The session of each of these paths. */
-  readonly #owners = new Map<string, string>();
+  readonly #owners = new PathMap<string>();
   #bytes = 0;
   readonly #sharedAcl = aclSharer();
 

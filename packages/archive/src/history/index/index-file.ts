@@ -14,7 +14,7 @@
  * Other numbers are varints, and paths are front-coded.
  */
 import { adler32, type LogSource } from '@meerkat/engine';
-import { JuteError, JuteReader, JuteWriter } from '@meerkat/protocol';
+import { JuteError, JuteReader, JuteWriter, PathMap } from '@meerkat/protocol';
 import { archiveLimits } from '../../base/limits.ts';
 import { pathAt } from '../../base/transaction.ts';
 import type { LogTimes } from '../../source/source.ts';
@@ -104,7 +104,7 @@ export class IndexFile {
 export class IndexBuilder {
   readonly #partBytesMax: number;
   /** The present part. Most paths have a single record. */
-  readonly #records = new Map<string, number | number[]>();
+  readonly #records = new PathMap<number | number[]>();
   #partBytes = 0;
   #partCount = 0;
   /** The finished parts: their entries in the head, and their blocks. */

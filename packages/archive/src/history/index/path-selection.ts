@@ -26,10 +26,15 @@ export function selectSubtree(root: string): PathSelection {
 /** Selects single znodes. The set may shrink during a query. */
 export function selectPaths(paths: ReadonlySet<string>): PathSelection {
   let [root = '/'] = paths;
-  for (const path of paths) while (!isInSubtree(path, root)) root = parentOf(root);
+  let lengthMax = 0;
+  for (const path of paths) {
+    while (!isInSubtree(path, root)) root = parentOf(root);
+    lengthMax = Math.max(lengthMax, path.length);
+  }
   return {
     root,
-    has: (path) => paths.has(path),
+    // Lookups of very long paths take quadratic time in a `Set`, even in a small one.
+    has: (path) => path.length <= lengthMax && paths.has(path),
     ranges: () => [...paths].map((path) => [path, path]),
   };
 }
