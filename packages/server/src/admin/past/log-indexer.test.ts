@@ -41,7 +41,7 @@ test('a server indexes its closed logs in private files, which go with their log
 test('a list of the oldest revisions leaves out the later ones', async (t) => {
   const files = new PastFiles(copyOfJavaFiles(t));
   const list = async (more: { oldest?: number }) => {
-    const request = { path: '/', recursive: true, fold: false, limit: 1000, ...more };
+    const request = { path: '/', recursive: true, fold: false, folds: [], limit: 1000, ...more };
     return (await listRevisions(files, request, { afterZxid: 0, throughZxid: 1000 })).revisions;
   };
   const all = await list({});
