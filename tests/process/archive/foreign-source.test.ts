@@ -1,6 +1,6 @@
 /* `undo` writes only the history of its own ensemble, unless the user has typed both. */
 import assert from 'node:assert/strict';
-import { cpSync, writeFileSync } from 'node:fs';
+import { cpSync, readdirSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { type TestContext, test } from 'node:test';
 import { connect, type ZooKeeper } from '@meerkat/client';
@@ -125,6 +125,34 @@ test('a copy of the files that has gone on is refused, also beside the client fi
   }
   for (let count = 0; count < 30; count++) await original.zk.setData('/', '');
   const env = { MEERKAT_CLIENT_CONFIGURATION: file };
+  assert.match(await refused(subtree, env), /it has another history of \/app\/db/);
+  assert.equal(await valueOf(original), 'production');
+});
+
+test('a copy of the files is refused if only its snapshot has its own write', async (t) => {
+  const original = await startSide(t, 'meerkat');
+  await original.zk.create('/app/db', 'production', { parents: 'persistent' });
+  const server = new ServerProcess(await freePort(), {
+    target: 'meerkat',
+    config: { snapCount: 10 },
+  });
+  const files = ({ dataDirectory }: ServerProcess): string => join(dataDirectory, 'version-2');
+  cpSync(files(original.server), files(server), { recursive: true });
+  await server.restart();
+  const copy = await sideOf(t, server);
+  const { mzxid } = await copy.zk.setData('/app/db', 'copy');
+  // These transactions change no znode.
+  for (let count = 0; count < 30; count++)
+    await copy.zk.multi([{ op: 'check', path: '/', version: -1 }]);
+  await server.stop();
+  const snapshots = readdirSync(files(server)).filter((name) => name.startsWith('snapshot.'));
+  assert.ok(
+    snapshots.some((name) => BigInt(`0x${name.split('.')[1]}`) >= mzxid),
+    snapshots.join(),
+  );
+  for (let count = 0; count < 60; count++) await original.zk.setData('/', '');
+
+  const env = { MEERKAT_SERVER: original.server.connectString, MEERKAT_STORE: server.configPath };
   assert.match(await refused(subtree, env), /it has another history of \/app\/db/);
   assert.equal(await valueOf(original), 'production');
 });

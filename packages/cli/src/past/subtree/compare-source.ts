@@ -11,8 +11,11 @@ import {
   decodeTransaction,
   type LogRecord,
   lastRecordThrough,
+  loadSnapshot,
+  type PastZnode,
   readRecords,
   resolvePoint,
+  SnapshotDecoder,
   type Source,
   subtreeAt,
 } from '@meerkat/archive';
@@ -41,13 +44,16 @@ export async function doubtAbout(
     // A copy of a data directory has the id and the past of its original.
     const { zxid } = await resolvePoint(source, { kind: 'latest' });
     if (!(await hasReached(client, zxid))) return 'it has transactions that the ensemble lacks';
-    let trace = await firstTrace(client, await lastWrites(source, zxid), compareWrite);
-    if (trace === null && (hasIds || (await hasSession(source, client, serverRunBytes))))
+    const traces = [
+      (await firstTrace(client, await lastWrites(source, zxid))) ??
+        (await firstTrace(client, await lastWritesInSnapshot(source, zxid))),
+      ...(await compareOldZnodes(source, client, path, zxid)),
+    ].filter((trace) => trace !== null);
+    const other = traces.find(({ isSame }) => !isSame);
+    if (other !== undefined) return `it has another history of ${other.path}`;
+    if (hasIds || traces.length > 0 || (await hasSession(source, client, serverRunBytes)))
       return null;
-    trace ??= await compareOldZnode(source, client, path, zxid);
-    if (trace === null)
-      return 'one of them has no history id, and the ensemble has no znode from the time of the source';
-    return trace.isSame ? null : `it has another history of ${trace.path}`;
+    return 'one of them has no history id, and the ensemble has no znode from the time of the source';
   } catch (error) {
     if (!(error instanceof ArchiveError)) throw error;
     return `they cannot be compared (${error.message})`;
@@ -95,15 +101,38 @@ async function lastWrites(source: Source, throughZxid: Zxid): Promise<LastWrite[
   await readRecords(source, range, ({ bytes, start, end }) => {
     const { changes, zxid, timeMs } = decodeTransaction(bytes, start, end);
     for (const { type, path } of changes) {
-      // A member writes this znode anew at each start.
-      if (type === 'setAcl' || path === '/zookeeper/config') continue;
+      if (type === 'setAcl' || path === configPath) continue;
       if (type === 'delete') for (const writes of [ofData, ofChildren]) writes.delete(path);
       else ofData.set(path, { path, zxid, timeMs });
       const parent = parentOf(path);
       if (type !== 'set') ofChildren.set(parent, { path: parent, zxid, timeMs: null });
     }
   });
-  return [...ofData.values(), ...ofChildren.values()].sort((one, other) => other.zxid - one.zxid);
+  return [...ofData.values(), ...ofChildren.values()].sort(newestFirst);
+}
+
+/** Returns the last writes that the newest snapshot shows, newest first: one batch of reads. */
+async function lastWritesInSnapshot(source: Source, throughZxid: Zxid): Promise<LastWrite[]> {
+  const snapshot = (await source.snapshots()).findLast(({ zxid }) => zxid <= throughZxid);
+  if (snapshot === undefined) return [];
+  const { batchZnodesMax } = walkLimits;
+  let writes: LastWrite[] = [];
+  const keepNewest = (): LastWrite[] => writes.sort(newestFirst).slice(0, batchZnodesMax);
+  const onZnode = ({ path, mzxid, mtime, pzxid, czxid }: PastZnode): void => {
+    if (path === configPath) return;
+    if (mzxid > 0) writes.push({ path, zxid: mzxid, timeMs: mtime });
+    if (pzxid > czxid) writes.push({ path, zxid: pzxid, timeMs: null });
+    if (writes.length >= 2 * batchZnodesMax) writes = keepNewest();
+  };
+  await loadSnapshot(snapshot, new SnapshotDecoder({ onZnode }));
+  return keepNewest();
+}
+
+/** A member writes this znode anew at each start. */
+const configPath = '/zookeeper/config';
+
+function newestFirst(one: LastWrite, other: LastWrite): number {
+  return other.zxid - one.zxid;
 }
 
 /**
@@ -116,27 +145,36 @@ function compareWrite({ path, zxid, timeMs }: LastWrite, now: Stat): Trace | nul
   return ownZxid > zxid || timeMs === null ? null : { path, isSame: now.mtimeMs === timeMs };
 }
 
-/** Compares the creation of a znode that is older than the end of the source; null if none is. */
-async function compareOldZnode(
+/**
+ * Compares the znodes on the way to `path` and those below the root, as far as the ensemble has had
+ * them at the end of the source. They also show the writes that only the ensemble has made.
+ */
+async function compareOldZnodes(
   source: Source,
   client: ZooKeeper,
   path: string,
   endZxid: Zxid,
-): Promise<Trace | null> {
-  // A znode is no older than its parent. A confined user may see only those on the way to `path`.
+): Promise<Trace[]> {
   const names = await client.getChildren('/').catch(unlessHidden([]));
-  const paths = names.map((name) => childPath('/', name));
-  for (let each = path; each !== '/'; each = parentOf(each)) paths.push(each);
-  const old = await firstTrace(
-    client,
-    paths.map((each) => ({ path: each })),
-    (znode, stat) => (stat.czxid > 0 && stat.czxid <= endZxid ? { ...znode, stat } : null),
+  const paths = new Set(
+    names.slice(0, walkLimits.batchZnodesMax).map((name) => childPath('/', name)),
   );
-  if (old === null) return null;
-  const state = await subtreeAt(source, '/', endZxid, { paths: new Set([old.path]) });
-  const past = state.get(old.path);
-  const isSame = past?.czxid === Number(old.stat.czxid) && past.ctime === old.stat.ctimeMs;
-  return { path: old.path, isSame };
+  for (let each = path; each !== '/'; each = parentOf(each)) paths.add(each);
+  const state = await subtreeAt(source, '/', endZxid, { paths });
+  const traces = await Promise.all(
+    paths.values().map(async (each): Promise<Trace[]> => {
+      const now = await client.exists(each).catch(unlessHidden(null));
+      if (now === null || now.czxid <= 0 || now.czxid > endZxid) return [];
+      const past = state.get(each);
+      const isSame =
+        past?.czxid === Number(now.czxid) &&
+        past.ctime === now.ctimeMs &&
+        (now.mzxid > endZxid || (past.mzxid === Number(now.mzxid) && past.mtime === now.mtimeMs)) &&
+        (now.pzxid > endZxid || past.pzxid === Number(now.pzxid));
+      return [{ path: each, isSame }];
+    }),
+  );
+  return traces.flat();
 }
 
 /** A znode of the ensemble that shows whether both have the same transaction. */
@@ -145,20 +183,16 @@ interface Trace {
   readonly isSame: boolean;
 }
 
-/** Reads znodes in their order, and returns the first result of `compare` that is not null. */
-async function firstTrace<Item extends { readonly path: string }, Result>(
-  client: ZooKeeper,
-  items: readonly Item[],
-  compare: (item: Item, now: Stat) => Result | null,
-): Promise<Result | null> {
-  for (let from = 0; from < items.length; from += walkLimits.batchZnodesMax) {
-    const results = await Promise.all(
-      items.slice(from, from + walkLimits.batchZnodesMax).map(async (item) => {
-        const stat = await client.exists(item.path).catch(unlessHidden(null));
-        return stat && compare(item, stat);
+/** Returns the trace of the first write that the ensemble has not overwritten. */
+async function firstTrace(client: ZooKeeper, writes: readonly LastWrite[]): Promise<Trace | null> {
+  for (let from = 0; from < writes.length; from += walkLimits.batchZnodesMax) {
+    const traces = await Promise.all(
+      writes.slice(from, from + walkLimits.batchZnodesMax).map(async (write) => {
+        const stat = await client.exists(write.path).catch(unlessHidden(null));
+        return stat && compareWrite(write, stat);
       }),
     );
-    for (const result of results) if (result !== null) return result;
+    for (const trace of traces) if (trace !== null) return trace;
   }
   return null;
 }
