@@ -1,4 +1,12 @@
-import { asZxid, formatZxid, isInSubtree, OpCode, parentOf, shellWord } from '@meerkat/protocol';
+import {
+  asZxid,
+  changeIdBetween,
+  formatZxid,
+  isInSubtree,
+  OpCode,
+  parentOf,
+  shellWord,
+} from '@meerkat/protocol';
 import { ArchiveError } from '../base/archive-error.ts';
 import type { Transaction } from '../base/transaction.ts';
 import type { UndoRequest } from '../base/undo-request.ts';
@@ -36,6 +44,9 @@ export async function latestChange(
   if (moveRoot !== null) return { ...request, path: moveRoot };
   if (last.type === OpCode.closeSession) return request;
   if (tag === undefined) return deletionEndingWith(source, search, path, last);
+  // Only an undo can have been resumed by another session.
+  if (tag.kind !== 'undo')
+    return { ...changeIdBetween(asZxid(tag.firstZxid), lastZxid, [last.session]), path };
   return { ...request, ...(await taggedChange(source, search, path, tag.firstZxid, lastZxid)) };
 }
 

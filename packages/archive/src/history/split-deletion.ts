@@ -1,9 +1,10 @@
 import { asZxid, type Zxid } from '@meerkat/protocol';
 import { ArchiveError } from '../base/archive-error.ts';
 import type { Stamp } from '../base/point.ts';
-import type { Transaction } from '../base/transaction.ts';
+import { decodeTransaction, type Transaction } from '../base/transaction.ts';
 import { isOfChange, type UndoRequest } from '../base/undo-request.ts';
 import { findBoundary } from '../source/find-boundary.ts';
+import { recordAt } from '../source/read-records.ts';
 import type { Source } from '../source/source.ts';
 import { deletesOnlyEphemerals } from './deletion-readings.ts';
 import { isPause, joiningMsMax } from './deletion-runs.ts';
@@ -34,8 +35,13 @@ export function findSplitDeletion(
 }
 
 /** Like `findSplitDeletion`, for the deletion of which an undo would bring back only the end. */
-export function splitByUndo(source: Source, request: UndoRequest): Promise<Fold | null> {
+export async function splitByUndo(source: Source, request: UndoRequest): Promise<Fold | null> {
   const { path = '/', firstZxid, lastZxid } = request;
+  const record =
+    request.sessions?.length === 1 ? await recordAt(await source.logs(), firstZxid) : null;
+  const first = record && decodeTransaction(record, 0, record.length);
+  // The id that a tool has printed begins with its change, so the log needs no search.
+  if (first?.tag?.firstZxid === firstZxid && isOfChange(request, first)) return null;
   const isUndone = (transaction: Revision['transaction']) =>
     transaction.zxid <= lastZxid && isOfChange(request, transaction);
   return findSplitDeletion(source, path, asZxid(firstZxid - 1), isUndone);

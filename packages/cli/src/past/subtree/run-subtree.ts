@@ -77,7 +77,9 @@ export async function undo(subject: UndoSubject, given: UndoOptions): Promise<nu
     return {
       repair: await planUndo(source, scratch, request),
       async pastOf(report) {
-        const split = report.counts.create > 0 ? await splitByUndo(source, request) : null;
+        // A path stands for a whole deletion.
+        const maySplit = report.counts.create > 0 && typeof subject !== 'string';
+        const split = maySplit ? await splitByUndo(source, request) : null;
         return { splitDeletion: split && splitOf(split), undone };
       },
     };

@@ -83,7 +83,9 @@ async function run(files: PastFiles, tree: LiveTree, job: UndoJob): Promise<Undo
   requireDigest(job.digest, digest);
   const refusals = [...checked.conflicts.items, ...checked.obstacles.items];
   const conflicts = refusals.map(({ path, reason }) => ({ path, reason }));
-  const split = report.counts.create > 0 ? await splitByUndo(files.source, request) : null;
+  // A path stands for a whole deletion, and a digest for a plan whose warning was shown.
+  const maySplit = report.counts.create > 0 && !isPath && job.digest === undefined;
+  const split = maySplit ? await splitByUndo(files.source, request) : null;
   const written = new Written('undo', job.message);
   if (job.apply && conflicts.length === 0) await writeRepair(tree, checked, written);
   return {
