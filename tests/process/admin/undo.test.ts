@@ -262,7 +262,7 @@ describe('history and undo through the admin server', () => {
   test('a deletion that is larger than a request returns in parts', async () => {
     await createTree(zk, '/large', 12, 'x'.repeat(300_000));
     await zk.deleteTree('/large');
-    assert.match(await meerkat.output('undo /large --apply'), /not atomic: 4 parts/);
+    assert.match(await meerkat.output('undo /large --apply'), /not atomic: 5 parts/);
     assert.equal((await textOf(zk, '/large/11')).length, 300_000);
   });
 
