@@ -106,7 +106,7 @@ peerTest(
     const mixed = await run(`--admin ${meerkat.url} mv /app /moved`);
     assert.match(mixed.stderr, /may belong to another ensemble/);
     const moved =
-      /^The leader checks only versions, .*\nMoved 2 znodes to \/moved\.\nTo undo this: .*\n$/;
+      /^The leader checks only versions, .*\nZooKeeper does not show containers.*\nMoved 2 znodes to \/moved\.\nTo undo this: .*\n$/;
     assert.match((await run('mv /app /moved')).stderr, moved);
     const pipe = `"$@" ${java.connectString} export /moved | "$@" ${meerkat.server.connectString} import /app /dev/stdin`;
     const piped = await runProgramOk('sh', ['-c', pipe, 'sh', process.execPath, ...shell]);
