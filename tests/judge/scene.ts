@@ -25,7 +25,7 @@ export interface Order {
 /** What has happened during an order. */
 export interface Step {
   readonly answer: Answer;
-  /** Those of the tool, without the znodes that it keeps while it works. */
+  /** The edits of the tool, without its temporary znodes. */
   readonly edits: readonly Edit[];
   /** The tree before the step, and after each transaction that has edited it. */
   readonly states: readonly [Tree, ...Tree[]];

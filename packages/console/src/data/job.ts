@@ -12,7 +12,7 @@ export interface WrittenChange {
   readonly text: string;
   /** In what way the result is not that of the preview. */
   readonly warning?: string | undefined;
-  /** Its id, unless it had nothing to write. */
+  /** The id of the change; undefined if there was nothing to write. */
   readonly change: string | undefined;
   /** The znode to open after its undo. */
   readonly path?: string;

@@ -15,7 +15,7 @@ import { Subtrees } from './subtrees.ts';
 
 /** The reserved subtrees of a table of rules. */
 export class Reservations {
-  /** Their roots. */
+  /** The roots of the reserved subtrees. */
   readonly paths: readonly string[];
   readonly #reserved: Subtrees;
   readonly #rules: ReadonlyMap<string, ConfineRule>;

@@ -13,7 +13,7 @@ export interface Packed<Row extends object> {
 
 /** The values of one field. */
 interface Column {
-  /** Those of the records that have the field; empty if all have it. */
+  /** The positions of the records that have the field; empty if all records have it. */
   readonly positions: number[];
   readonly values: unknown[];
   /** In place of `values`, if all are records. */

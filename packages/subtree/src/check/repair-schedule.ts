@@ -112,7 +112,7 @@ interface Shared {
   /** With the identity and the numbers that the writes so far give it. */
   znode: LiveZnode | undefined;
   readonly minimum: Numbers | undefined;
-  /** Its create by this run or by an interrupted one. */
+  /** The edit that creates the znode, in this run or in an interrupted one. */
   create?: Extract<Edit, { content: unknown }>;
   /** Whether this run creates it. */
   isPlanned: boolean;

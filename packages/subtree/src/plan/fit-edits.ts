@@ -28,7 +28,7 @@ export class RepairFit {
     this.#present = present;
   }
 
-  /** Its reads show all writes that were committed before. */
+  /** Returns a fit whose reads show all writes that were committed before this call. */
   static async synced(tree: ReadableTree): Promise<RepairFit> {
     return new RepairFit(await Present.synced(tree));
   }

@@ -8,9 +8,9 @@ interface Debt {
   readonly minimum: number;
   /** Whether the minimum only follows from the names of the children. */
   readonly isInferred: boolean;
-  /** Its value after the planned creates. */
+  /** The counter after the planned creates. */
   counter: number;
-  /** Its value before the current plan. */
+  /** The counter before the current plan. */
   earlierCounter: number;
   plan: number;
   hasNumberedChild: boolean;

@@ -14,7 +14,7 @@ import type { EditPlan, PlanNote } from './edit-plan.ts';
 export interface Repair {
   /** Each path is followed by all those that begin with it, as in a sorted list. Is read once. */
   readonly znodes: Iterable<WantedZnode>;
-  /** Its path is that of one of the first znodes. */
+  /** The path of the curtain is among the first of `znodes`. */
   readonly curtain: Curtain | null;
   /** Returns the edit to make in place of a wanted one. May add to the notes. */
   readonly adapt?: (edit: Edit, znode: LiveZnode | undefined, notes: PlanNote[]) => Edit;
