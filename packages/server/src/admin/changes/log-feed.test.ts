@@ -52,8 +52,8 @@ test('a damaged record is a gap, not a skipped change', async (t) => {
 
 test('a member that is behind the id waits for ten seconds', async (t) => {
   const files = new Files(t, [0], [[1, 2, 3]]);
-  let nowMs = 0;
-  t.mock.method(performance, 'now', () => (nowMs += 4000));
+  // Other tests of this process read the clock too, so a reading must not advance the clock.
+  t.mock.method(performance, 'now', () => files.askedCount * 4000);
   assert.deepEqual(await files.between(2, 1, 1, 3), [3]);
   await assert.rejects(files.between(2, 1, 1, 1, 3), { status: 503 });
 });
@@ -61,6 +61,8 @@ test('a member that is behind the id waits for ten seconds', async (t) => {
 /** A data directory with snapshots and logs of the given zxids. */
 class Files {
   readonly directory: string;
+  /** How often the feed has asked for the head. */
+  askedCount = 0;
   readonly #feed: LogFeed;
   #heads: number[] = [];
 
@@ -75,6 +77,7 @@ class Files {
       writeFileSync(pathOf('log', zxids[0]), Buffer.concat(parts));
     }
     const log = new CommittedLog({ dataDir, dataLogDir: dataDir, recordBytesMax: 99 }, async () => {
+      this.askedCount += 1;
       const zxid = this.#heads.shift() ?? assert.fail('the head was asked for too often');
       return { zxid, committedZxid: zxid, generation: 0, isLive: true, publicSinceZxid: 0 };
     });
