@@ -91,7 +91,7 @@ export type ErrorCode = (typeof ErrorCode)[keyof typeof ErrorCode];
 /**
  * The answer to a write for which the memory or a limit has no room. Every client library knows
  * this code, and ZooKeeper never sends it. QUOTAEXCEEDED would end the session of kazoo before
- * 2.10.
+ * 2.10, and THROTTLEDOP that of kazoo before 2.11.
  */
 export const noRoomCode: ErrorCode = ErrorCode.apiError;
 

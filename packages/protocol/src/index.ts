@@ -37,3 +37,4 @@ export * from './sasl/quorum-auth-packet.ts';
 export * from './sasl/steps.ts';
 export { shellWord } from './shell-word.ts';
 export * from './string-paths.ts';
+export * from './watch-replay.ts';

@@ -125,12 +125,6 @@ export type WatcherType = (typeof WatcherType)[keyof typeof WatcherType];
 export const Perms = { read: 1, write: 2, create: 4, delete: 8, admin: 16, all: 31 } as const;
 
 /**
- * The zxid in Meerkat's reply to a setWatches2 after all missed events of its persistent watches.
- * ZooKeeper's clients ignore it, so their last zxid stays valid for the watches of later requests.
- */
-export const replayedWatchesZxid = 0;
-
-/**
  * The path of a `sync` that Meerkat answers like a linearizable read, and the path in that answer.
  * No znode has it. Other servers repeat the path of the request.
  */

@@ -1,5 +1,4 @@
 import assert from 'node:assert/strict';
-import { appendFileSync } from 'node:fs';
 import { connect } from '@meerkat/client';
 import { Ensemble } from '../../support/ensemble.ts';
 import { javaArguments } from '../../support/java-programs.ts';
@@ -10,17 +9,12 @@ import type { ServerProcess } from '../../support/server-process.ts';
 const sessionTimeoutMs = 600_000;
 
 peerTest(
-  'a recursive watch misses none of 1,000 changes over a failover, and all with watchReplay=off',
+  "a watch misses none of 1,000 changes over a failover, and Java's client gets no replay",
   ['java', 'javac', 'zookeeper.jar'],
   async (t) => {
     const config = { maxSessionTimeout: sessionTimeoutMs, syncLimit: 60 };
     const ensemble = await Ensemble.of(t, { voters: ['meerkat', 'meerkat', 'meerkat'], config });
-    const [replaying, silent, leader] = [
-      ensemble.member(1),
-      ensemble.member(2),
-      ensemble.member(3),
-    ];
-    appendFileSync(silent.configPath, 'watchReplay=off\n');
+    const [replaying, leader] = [ensemble.member(1), ensemble.member(3)];
     const [java] = await Promise.all([javaArguments('RecursiveWatcher'), ensemble.start(3)]);
     const own = await connect(leader.connectString, { sessionTimeoutMs });
     t.after(() => own.close());
@@ -30,7 +24,7 @@ peerTest(
       await ensemble.untilEqual();
       await fail(ensemble, leader);
       const expected = await makeChanges(replaying);
-      assert.deepEqual((await watcher.ask(replaying.port)).split(','), expected);
+      assert.equal(await watcher.ask(replaying.port), '');
 
       own.updateServerList(replaying.connectString);
       await own.connected();
@@ -38,13 +32,7 @@ peerTest(
       const events = await Promise.all(Array.from({ length: stream.waiting }, () => stream.next()));
       const texts = events.map(({ value }) => `${value?.type} ${value?.path}`.replace(/^n/, 'N'));
       assert.deepEqual(texts, expected);
-      assert.match(await replaying.word('mntr'), /^zk_meerkat_watch_replays\t2$/m);
-
-      leader.start();
-      await ensemble.untilServing();
-      await fail(ensemble, replaying);
-      await makeChanges(silent);
-      assert.equal(await watcher.ask(silent.port), '');
+      assert.match(await replaying.word('mntr'), /^zk_meerkat_watch_replays\t1$/m);
     });
   },
 );

@@ -23,7 +23,6 @@ import { inTime } from '../../support/until.ts';
 const config = {
   maxSessionTimeout: 600_000,
   extendedTypesEnabled: 'true',
-  watchReplay: 'off',
   'DigestAuthenticationProvider.superDigest': 'super:D/InIHSb7yEEbrWz8b9l71RjZJU=',
 };
 

@@ -22,7 +22,7 @@ const systemProperties = {
   'znode.container.checkIntervalMs': 3_600_000,
   'zookeeper.DigestAuthenticationProvider.superDigest': 'super:D/InIHSb7yEEbrWz8b9l71RjZJU=',
 };
-const config = { maxSessionTimeout: 600_000, watchReplay: 'off' };
+const config = { maxSessionTimeout: 600_000 };
 
 /** The rounds of a run, each with a `share` of the requests. */
 const rounds = [

@@ -303,7 +303,8 @@ function decodeWrite(
 
 /**
  * The failed operation is the first one with a code other than OK and RUNTIMEINCONSISTENCY
- * (`ZooKeeper.multiInternal`).
+ * (`ZooKeeper.multiInternal`). If all of several operations have that code, Meerkat has refused the
+ * multi as a whole.
  */
 function multiError(
   operations: readonly MultiOperation[],
@@ -316,6 +317,8 @@ function multiError(
   const index = failed === -1 ? codes.findIndex((code) => code !== ErrorCode.ok) : failed;
   const operation = operations[index];
   const code = codes[index] ?? ErrorCode.systemError;
+  const isWhole = codes.length > 1 && codes.every((each) => each === code);
+  if (isWhole) return errorOf(code, { action: multi.action });
   const isMissing = code === ErrorCode.noNode && operation !== undefined;
   return errorOf(code, {
     action: `run operation ${index} of a transaction, ${operation?.op ?? 'unknown'}`,

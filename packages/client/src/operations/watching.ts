@@ -3,6 +3,7 @@ import {
   accessNoticesPath,
   OpCode,
   WatcherType,
+  watchReplayMarker,
   writeSetWatches,
   writeSetWatches2,
 } from '@meerkat/protocol';
@@ -63,7 +64,10 @@ export const setWatches: Operation<SetWatchesBody, void> = {
   decode: decodeNothing,
 };
 
-/** Sets one-shot and persistent watches again on a new connection (servers from 3.6 on). */
+/**
+ * Sets one-shot and persistent watches again on a new connection (servers from 3.6 on), and asks
+ * for the missed events of the persistent ones.
+ */
 export const setWatches2: Operation<SetWatchesBody, void> = {
   ...setWatches,
   opcode: OpCode.setWatches2,
@@ -75,6 +79,7 @@ export const setWatches2: Operation<SetWatchesBody, void> = {
       persistentRecursiveWatches: persistentRecursive,
     };
     writeSetWatches2(writer, { relativeZxid: lastZxid, ...oneShot, ...persistentWatches });
+    writer.writeInt(watchReplayMarker);
   },
 };
 

@@ -11,6 +11,7 @@ import { Mutex } from './locks/mutex.ts';
 import { ReadWriteLock } from './locks/read-write-lock.ts';
 import { ReentrantMutex } from './locks/reentrant-mutex.ts';
 import { Semaphore } from './locks/semaphore.ts';
+import { validateSequenceNumber } from './primitives/sequence-numbers.ts';
 import { SimpleQueue } from './queues/simple-queue.ts';
 import { DelayQueue, PriorityQueue, WorkQueue } from './queues/work-queue.ts';
 import { AtomicLong } from './values/atomic-numbers.ts';
@@ -61,6 +62,10 @@ for (const [name, join] of Object.entries(lines)) {
   }
 }
 
+test('the number that ZooKeeper gives again and again is no place in a line', () => {
+  assert.throws(() => validateSequenceNumber('2147483647', '/line', 'No'), /used up/);
+});
+
 test('a lock with the last sequence number stays held', async () => {
   const server = await serverWith('/line', 2 ** 31 - 2);
   const [one, two] = [await server.client(), await server.client()];
@@ -89,8 +94,8 @@ for (const [name, put] of Object.entries(puts)) {
     assert.equal(await negative, 'NumbersUsedUpError');
     assert.deepEqual(server.children('/queue'), []);
     const results: unknown[] = [];
+    server.setNextSequenceNumber('/queue', 2 ** 31 - 2);
     for (let count = 0; count < 2; count++) {
-      server.setNextSequenceNumber('/queue', 2 ** 31 - 1);
       const last = outcome(put(zk));
       await server.pass(0);
       results.push(await last);

@@ -180,5 +180,5 @@ export class SessionRequests {
   }
 }
 
-/** Size of a setWatches2 request without its paths: xid, opcode, zxid, and five counts. */
-const setWatchesHeadBytes = 36;
+/** Size of a setWatches2 request without its paths: xid, opcode, zxid, five counts, a marker. */
+const setWatchesHeadBytes = 40;

@@ -10,7 +10,6 @@ export class EventPosition {
   completeZxid = 0;
   /** The transaction of the newest event. */
   newestZxid = 0;
-  #lastZxid = 0;
   /** Events after `completeZxid`. They are counted, because a multi can cause one several times. */
   readonly #events = new Map<string, { delivered: number; received: number }>();
 
@@ -28,9 +27,6 @@ export class EventPosition {
 
   /** Notes an event. Returns false when it was delivered before the last `rewind`. */
   admit(zxid: number, type: string, path: string): boolean {
-    // The replay for further watches begins after live events of the first ones.
-    if (zxid < this.#lastZxid) this.rewind();
-    this.#lastZxid = zxid;
     this.newestZxid = Math.max(this.newestZxid, zxid);
     // The distance is a small number, which is formatted much faster than a zxid.
     const key = `${zxid - this.completeZxid}${type}${path}`;

@@ -40,8 +40,11 @@ export class WatchManager {
   /** Whether this connection has brought the events that the persistent watches had missed. */
   #isReplayed = false;
   #isReadOnly = false;
-  /** False if the position is that of a read-only server, whose last changes may be rolled back. */
-  #isPositionCommitted = true;
+  /**
+   * Whether a replay from the position brings exactly the missed events. That is not so after a
+   * read-only server, whose last changes may be rolled back, nor after an event without a zxid.
+   */
+  #isPositionExact = true;
 
   constructor(chroot: string, dispatcher: Dispatcher, hooks: HookRunner | null) {
     this.accessNotices = new AccessNotices(chroot, dispatcher);
@@ -92,6 +95,8 @@ export class WatchManager {
       if (!this.#position.admit(zxid, type, serverPath)) return;
     }
     // After a replay, an event without a zxid repeats a change for the sake of one-shot watches.
+    // Otherwise such an event may be any event of ZooKeeper before 3.9.
+    if (zxid < 0 && !this.#isReplayed) this.#isPositionExact = false;
     const watchers = this.registry.match(type, serverPath, zxid < 0 && this.#isReplayed);
     const path = toClientPath(this.#chroot, serverPath);
     this.#hooks?.onWatchEvent({ type, path, watchers: watchers.size });
@@ -124,13 +129,16 @@ export class WatchManager {
     this.#unansweredRearms = 0;
     this.#isReplayed = false;
     this.#position.rewind();
-    // A rollback has no events. No server replays from -1, so the streams get a gap.
-    const replayAfterZxid = this.#isPositionCommitted ? this.#position.completeZxid : -1;
-    for (const [operation, kinds, lastZxid] of [
-      [setWatches2, ['persistent', 'persistentRecursive'], replayAfterZxid],
-      [setWatches, ['data', 'exist', 'child'], this.#oneShotZxid],
+    const persistent = [...this.registry.batches(bytesMax, ['persistent', 'persistentRecursive'])];
+    const oneShot = this.registry.batches(bytesMax, ['data', 'exist', 'child']);
+    // The replays of several requests would overlap, and come out of order.
+    const canReplay = this.#isPositionExact && persistent.length === 1;
+    // No server replays from -1, so the streams get a gap.
+    for (const [operation, batches, lastZxid] of [
+      [setWatches2, persistent, canReplay ? this.#position.completeZxid : -1],
+      [setWatches, oneShot, this.#oneShotZxid],
     ] as const) {
-      for (const paths of this.registry.batches(bytesMax, kinds)) {
+      for (const paths of batches) {
         const request = new Request(operation, noTarget, { lastZxid, paths }, null);
         // It fails only with the connection, and the next connection sends it again.
         request.promise.catch(() => {});
@@ -158,8 +166,6 @@ export class WatchManager {
     if (operation === setWatches2) {
       this.#isReplayed = zxid === replayedWatchesZxid;
       if (!this.#isReplayed) this.#dispatcher.dispatch(this.#gapListeners, undefined);
-      // The watches of the next request may match the same changes.
-      this.#position.rewind();
     }
     if (zxid > 0 && this.#unansweredRearms === 0) this.#oneShotZxid = zxid;
     this.onProgress(zxid);
@@ -169,7 +175,7 @@ export class WatchManager {
   onProgress(zxid: number): void {
     if (zxid <= 0 || this.#unansweredRearms !== 0) return;
     this.#position.advance(zxid);
-    this.#isPositionCommitted = !this.#isReadOnly;
+    this.#isPositionExact = !this.#isReadOnly;
   }
 
   /**

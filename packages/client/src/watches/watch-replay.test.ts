@@ -59,18 +59,23 @@ test('each event is delivered once when a connection ends within a replay', asyn
   assert.deepEqual(await delivered(), [8, 9, 10]);
 });
 
-test('each event is delivered once when watches in two requests match it', async () => {
-  const { zk, answered, notify, reply, reconnect, delivered } = await watching({
-    setWatchesBytesMax: 1,
-  });
+test('watches that need two requests get a gap, because their replays would overlap', async () => {
+  const { zk, answered, reply, reconnect, delivered } = await watching({ setWatchesBytesMax: 1 });
   await answered(zk.addWatch('/a/b', () => {}));
-  assert.deepEqual(await reconnect(), [7, 7, 7]);
-  notify(8);
-  reply(0);
-  // A live event, then the second replay.
-  notify(9, 8, 9);
-  reply(0);
-  assert.deepEqual(await delivered(), [8, 9]);
+  assert.deepEqual(await reconnect(), [7, -1, -1]);
+  reply(9);
+  reply(9);
+  assert.equal((await delivered())[0], 'gap');
+});
+
+test('an event without a zxid, as from ZooKeeper 3.8, is not asked for again', async () => {
+  const { notify, reply, reconnect } = await watching();
+  notify(-1);
+  reply(8, SpecialXid.ping);
+  assert.deepEqual(await reconnect(), [7, 8]);
+  reply(8);
+  notify(-1);
+  assert.deepEqual(await reconnect(), [8, -1]);
 });
 
 test('a persistent watch does not get the event that makes up for a one-shot watch', async () => {

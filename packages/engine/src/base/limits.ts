@@ -400,8 +400,8 @@ export interface EnsembleLimits {
   /** Number of epochs for which a member records how far its logs reach. */
   readonly recordedEpochsMax: number;
   /**
-   * Size of a leader's uncommitted proposals, bytes. Above it, writes fail with THROTTLEDOP. Less
-   * than `learnerBytesMax`, so that writes of clients cannot disconnect a quorum.
+   * Size of a leader's uncommitted proposals, bytes. Above it, writes fail with `noRoomCode`.
+   * Less than `learnerBytesMax`, so that writes of clients cannot disconnect a quorum.
    */
   readonly outstandingBytesMax: number;
   /**

@@ -186,7 +186,7 @@ export interface ReplicaConfig {
    * `readonlymode.enabled`.
    */
   readonly readOnlyModeEnabled: boolean;
-  /** Whether persistent watches that are set again get their missed events. `watchReplay`. */
+  /** Whether a client can ask for the events that its persistent watches missed. `watchReplay`. */
   readonly watchReplay: boolean;
   /** Whether sessions always get ZooKeeper's passwords. `publicSessionPasswords`. */
   readonly publicSessionPasswords: boolean;

@@ -1,4 +1,4 @@
-import { assert, ErrorCode } from '@meerkat/protocol';
+import { assert, ErrorCode, OpCode } from '@meerkat/protocol';
 import { type ClientRequest, requestHeaderBytes } from './client-request.ts';
 
 /**
@@ -26,7 +26,8 @@ export class DeferredRequests {
    * Stores a request until transaction `afterSequence` is applied.
    *
    * @param mayBeWrite returned by `firstMayBeWrite`
-   * @param error the answer, when it is known already; only the header is stored then
+   * @param error the answer, when it is known already. Only the header is stored then, except of a
+   *   multi, whose reply depends on its operations
    * @param round for a linearizable read, which counts as a write here; else 0
    */
   push(
@@ -38,7 +39,8 @@ export class DeferredRequests {
   ): void {
     const { start, receivedMs } = request;
     const { bytes } = request.reader;
-    const end = error === ErrorCode.ok ? request.end : start + requestHeaderBytes;
+    const isWhole = error === ErrorCode.ok || request.type === OpCode.multi;
+    const end = isWhole ? request.end : start + requestHeaderBytes;
     const length = end - start;
     this.#makeRoom(headerBytes + length);
     this.#view.setFloat64(this.#tail, afterSequence);

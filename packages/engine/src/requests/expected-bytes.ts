@@ -1,4 +1,4 @@
-import { type JuteReader, OpCode } from '@meerkat/protocol';
+import { type JuteReader, OpCode, watchReplayMarker } from '@meerkat/protocol';
 import { PathRange } from '../base/path-range.ts';
 import type { ClientConnection } from '../connections/client-connection.ts';
 import type { ReplicaState } from '../transactions/replica-state.ts';
@@ -41,9 +41,8 @@ export function expectedBytes(
     case watchPart:
       return end - position;
     case OpCode.setWatches2: {
-      // The record ends with the two lists of persistent watches, whose events are replayed.
-      const hasPersistent = bytes.subarray(end - 8, end).some((byte) => byte !== 0);
-      return hasPersistent && state.config.watchReplay ? Infinity : end - position;
+      const mayAsk = end - position >= 4 && view.getInt32(end - 4) === watchReplayMarker;
+      return mayAsk && state.config.watchReplay ? Infinity : end - position;
     }
     case OpCode.listWithStatsAndData:
     case OpCode.listRecursive:

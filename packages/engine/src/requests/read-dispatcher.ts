@@ -1,4 +1,11 @@
-import { ErrorCode, JuteError, JuteReader, OpCode, replayedWatchesZxid } from '@meerkat/protocol';
+import {
+  ErrorCode,
+  JuteError,
+  JuteReader,
+  OpCode,
+  replayedWatchesZxid,
+  watchReplayMarker,
+} from '@meerkat/protocol';
 import type { ClientConnection } from '../connections/client-connection.ts';
 import {
   type ClientRequest,
@@ -205,10 +212,17 @@ export class ReadDispatcher {
     this.#host.replies.answered(connection, request);
   }
 
-  /** Writes the events that persistent watches have missed. Returns whether none is missing. */
+  /**
+   * Writes the events that persistent watches have missed, if the client asks for them. Returns
+   * whether none is missing.
+   *
+   * @param request with its reader behind the record
+   */
   #replay(connection: ClientConnection, request: ClientRequest): boolean {
     const { config, limits, tree } = this.#state;
     if (request.type !== OpCode.setWatches2 || !config.watchReplay) return false;
+    const { reader } = request;
+    if (reader.remaining < 4 || reader.readInt() !== watchReplayMarker) return false;
     const { replies, counters, fairService, queues } = this.#host;
     const events = replies.outbox(connection);
     const before = events.length;

@@ -6,8 +6,10 @@ import { type ClientConnection, ConnectionPhase } from '../connections/client-co
 import type { ClientRequest } from '../connections/client-request.ts';
 import type { FairService } from '../connections/fair-service.ts';
 import { OutboxPool } from '../connections/outbox.ts';
+import { writeRefusedMulti } from '../transactions/multi-reply.ts';
 import type { ReplicaState } from '../transactions/replica-state.ts';
 import { isWrite } from './operations.ts';
+import { multiLength } from './writes/multi-length.ts';
 
 /** Services of `ClientIntake` that `ReplyWriter` uses. */
 export interface ReplyHost {
@@ -143,9 +145,17 @@ export class ReplyWriter {
     this.#network.send(connection.id, bytes, 0, bytes.length);
   }
 
-  /** Answers a request with an error now. */
+  /**
+   * Answers a request with an error now. ZooKeeper reports a missing permission in the results of a
+   * multi, and the C client aborts its program without them. So each operation gets that error.
+   */
   answerError(connection: ClientConnection, request: ClientRequest, error: ErrorCode): void {
-    this.header(connection, request.xid, this.#state.lastProcessedZxid, error);
+    const hasResults = request.type === OpCode.multi && error === ErrorCode.noAuth;
+    const count = hasResults ? multiLength(request.rewind()) : 0;
+    const writer = this.outbox(connection);
+    const frame = this.begin(writer, request.xid, this.#state.lastProcessedZxid);
+    if (count > 0) writeRefusedMulti(writer, count, error);
+    this.end(writer, frame, count > 0 ? ErrorCode.ok : error);
     this.answered(connection, request);
   }
 

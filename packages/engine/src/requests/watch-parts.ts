@@ -114,11 +114,11 @@ function partsOf(
   return parts;
 }
 
-/** Completes a part with the two lists at `reader`. */
+/** Completes a part with the two lists at `reader`, and the marker that may follow them. */
 function withPersistentLists(part: JuteWriter, reader: JuteReader): Uint8Array {
   const start = reader.position;
   skipLists(reader, 2);
   for (let list = 0; list < 3; list++) part.writeInt(0);
-  part.writeBytes(reader.bytes, start, reader.position);
+  part.writeBytes(reader.bytes, start, reader.end);
   return part.toBytes();
 }

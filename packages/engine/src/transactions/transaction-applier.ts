@@ -15,6 +15,7 @@ import { openAclId } from '../tree/znodes/acl-table.ts';
 import { digestVersion } from '../tree/znodes/digest.ts';
 import { containerOwner, ttlOwner } from '../tree/znodes/ephemeral-type.ts';
 import { answerReceipt } from './keeper-receipt.ts';
+import { writeErrorResult, writeMultiHeader } from './multi-reply.ts';
 import type { ReplicaState } from './replica-state.ts';
 import { readPath } from './request-path.ts';
 import { digestBytes, hasPathList } from './transaction-bytes.ts';
@@ -422,15 +423,4 @@ export class TransactionApplier {
 function resultType(type: OpCode): number {
   if (type === OpCode.createContainer || type === OpCode.createTTL) return OpCode.create2;
   return type === OpCode.deleteContainer ? OpCode.delete : type;
-}
-
-function writeMultiHeader(reply: JuteWriter, type: number, done: boolean, error: number): void {
-  reply.writeInt(type);
-  reply.writeBoolean(done);
-  reply.writeInt(error);
-}
-
-function writeErrorResult(reply: JuteWriter, error: ErrorCode): void {
-  writeMultiHeader(reply, OpCode.error, false, error);
-  reply.writeInt(error);
 }

@@ -5,6 +5,7 @@ import {
   formatLong,
   formatZxid,
   JuteReader,
+  noRoomCode,
   OpCode,
   readTxnHeader,
   type TxnHeader,
@@ -26,6 +27,7 @@ import {
   type ModelTree,
   type ModelWrite,
   newTree,
+  refusedAnswer,
   statOf,
 } from '../model/model-tree.ts';
 import type { KnownTransaction } from './agreed-history.ts';
@@ -350,6 +352,11 @@ export class ModelHistory {
     if (isError && (refusals.has(txnErr) || this.#mayRefuse(sent, txnErr))) {
       return { ...unchanged(before, header, session), err: txnErr, write, sentMs };
     }
+    const wholeErr = header.type === OpCode.multi ? refusalOfMulti(reader) : 0;
+    if (this.#mayRefuse(sent, wholeErr)) {
+      const answer = refusedAnswer(write, wholeErr);
+      return { ...unchanged(before, header, session), ...answer, write, sentMs };
+    }
     const what = (): string => `${formatZxid(zxid)}, ${session} #${cxid} ${JSON.stringify(write)}`;
     const mayWrite = before.sessions.has(session) || this.isLocalAt(before, session);
     demand(mayWrite, 'only living sessions write', () => {
@@ -400,8 +407,7 @@ export class ModelHistory {
 
   /** Whether a leader may refuse a valid write: for its size, for the load, or as unknown. */
   #mayRefuse({ write, isGreedy }: SentWrite, txnErr: number): boolean {
-    if (txnErr === ErrorCode.throttledOp)
-      return this.mayThrottle && this.allowances.allow('throttled-write');
+    if (txnErr === noRoomCode) return this.mayThrottle && this.allowances.allow('throttled-write');
     if (txnErr !== ErrorCode.marshallingError) return false;
     const parts = write.kind === 'multi' ? write.parts : [write];
     if (isGreedy) return this.allowances.allow('greedy-write-refused');
@@ -508,3 +514,16 @@ const sequentialFlags = new Set<number>([2, 3, 6]);
 
 /** Errors that say that the request came too late, not that it was wrong. */
 const refusals = new Set<number>([ErrorCode.sessionMoved, ErrorCode.sessionExpired]);
+
+/** Returns the error that every part of a multi's transaction has, or 0. The reader stays. */
+function refusalOfMulti(reader: JuteReader): number {
+  const { position } = reader;
+  const errors = new Set<number>();
+  for (let left = reader.readInt(); left > 0 && !errors.has(0); left--) {
+    const isError = reader.readInt() === OpCode.error;
+    reader.readInt();
+    errors.add(isError ? reader.readInt() : 0);
+  }
+  reader.position = position;
+  return errors.size === 1 ? Math.min(...errors) : 0;
+}

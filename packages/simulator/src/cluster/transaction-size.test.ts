@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { defaultEnsembleLimits, defaultLimits } from '@meerkat/engine';
-import { ErrorCode, OpCode } from '@meerkat/protocol';
+import { ErrorCode, noRoomCode, OpCode } from '@meerkat/protocol';
 import { ScriptedClient } from '@meerkat/world';
 import { ScriptedCluster } from '../ensemble/scripted-cluster.ts';
 import {
@@ -12,6 +12,7 @@ import {
   getChildren,
   getData,
   multi,
+  multiErrors,
   type Operation,
   setAcl,
   setData,
@@ -50,7 +51,10 @@ test('a multi that would be too long for a packet fails alone, on every member',
     const client = cluster.open(cluster.first(role));
     for (let i = 0; i < 30; i++) client.send(...auth('digest', `user${i}:secret`), -4);
     const creates = Array.from({ length: 3000 }, (_, i) => create(`/n-${i}`, { acl: authAcl }));
-    assert.equal(client.call(...multi(creates)).err, ErrorCode.marshallingError);
+    assert.deepEqual(
+      multiErrors(client.call(...multi(creates))),
+      creates.map(() => ErrorCode.marshallingError),
+    );
     assert.equal(client.call(...exists('/n-0')).err, ErrorCode.noNode);
     assert.equal(client.call(...multi(creates.slice(0, 50))).err, ErrorCode.ok);
     assert.ok(cluster.notices.some((each) => /is too long for a transaction/.test(each)));
@@ -73,7 +77,9 @@ test('every kind of write whose transaction would be too long fails alone, and t
     multi([create('/b', { acl: authAcl }), create('/c', { acl: authAcl }), create('/d', { acl })]),
   ];
   for (const write of tooLong) {
-    assert.equal(client.call(...write).err, ErrorCode.marshallingError);
+    const reply = client.call(...write);
+    const errors = write[0] === OpCode.multi ? multiErrors(reply) : [reply.err];
+    assert.deepEqual(new Set(errors), new Set([ErrorCode.marshallingError]));
     assert.equal(client.call(...create('/a/x')).err, ErrorCode.ok);
     assert.equal(
       client.call(OpCode.delete, (w) => {
@@ -232,7 +238,7 @@ test('writes that come faster than a quorum takes them wait or fail, and no memb
   const failed = answers.flat().filter((each) => each.includes('!'));
   assert.ok(failed.length > 0 && failed.length < 400, String(failed.length));
   assert.ok(
-    failed.every((each) => each.endsWith(`!${ErrorCode.throttledOp}`)),
+    failed.every((each) => each.endsWith(`!${noRoomCode}`)),
     failed.join(),
   );
   assertUndisturbed(cluster, roles);

@@ -12,6 +12,7 @@ import {
   create,
   exists,
   multi,
+  multiErrors,
   type Operation,
   readMultiResults,
   setData,
@@ -30,7 +31,10 @@ function creates(prefix: string, count: number): Operation {
 test('a transaction is at most 16 times as long as its request, plus 64 KB', () => {
   const client = ScriptedClient.open(new InProcessServer().start());
   client.call(...longIdentity, -4);
-  assert.equal(client.call(...creates('/n', 11)).err, ErrorCode.marshallingError);
+  assert.deepEqual(
+    multiErrors(client.call(...creates('/n', 11))),
+    Array(11).fill(ErrorCode.marshallingError),
+  );
   assert.equal(client.call(...exists('/n0')).err, ErrorCode.noNode);
   assert.equal(client.call(...creates('/n', 10)).err, ErrorCode.ok);
 });

@@ -418,7 +418,8 @@ function applyCreate(
   const isSequential = [2, 3, 6].includes(flags);
   const name = isSequential ? path + String(parent.created).padStart(10, '0') : path;
   if (!isValid(name)) return refuse(ErrorCode.badArguments);
-  if (tree.has(name)) return refuse(ErrorCode.nodeExists);
+  const isUsedUp = isSequential && parent.created === intMax;
+  if (tree.has(name) || isUsedUp) return refuse(ErrorCode.nodeExists);
   if (parent.owner !== '') return refuse(ErrorCode.noChildrenForEphemerals);
   const isEphemeral = (flags === 1 || flags === 3) && type !== OpCode.createContainer;
   const node: ModelNode = {
@@ -452,6 +453,12 @@ function applyCreate(
   };
   const body = type === OpCode.create ? { path: name } : { path: name, stat: statOf(after, name) };
   return { err: 0, tree: after, changes: [change], body };
+}
+
+/** The answer to a write that is refused as a whole. A multi has the error for each part. */
+export function refusedAnswer(write: ModelWrite, err: number): { err: number; body?: unknown } {
+  if (write.kind !== 'multi') return { err };
+  return { err: 0, body: { results: write.parts.map(() => ({ type: -1, err })) } };
 }
 
 function applyMulti(

@@ -12,6 +12,7 @@ import {
   readStat,
   type Stat,
   utf8,
+  watchReplayMarker,
   writeAcl,
   writeMultiHeader,
   writeRaiseHeader,
@@ -164,7 +165,11 @@ export interface WatchLists {
 }
 
 /** setWatches2; setWatches when no persistent list is given. */
-export function setWatches(relativeZxid: number, lists: WatchLists): Operation {
+export function setWatches(
+  relativeZxid: number,
+  lists: WatchLists,
+  asksForReplay = true,
+): Operation {
   const isOld = lists.persistent === undefined && lists.recursive === undefined;
   return [
     isOld ? OpCode.setWatches : OpCode.setWatches2,
@@ -180,6 +185,7 @@ export function setWatches(relativeZxid: number, lists: WatchLists): Operation {
       });
       // The older record is the newer one without its last two lists, which are empty.
       if (isOld) writer.length = Math.max(start, writer.length - 8);
+      else if (asksForReplay) writer.writeInt(watchReplayMarker);
     },
   ];
 }
@@ -208,6 +214,11 @@ export function readMultiResults({ body }: Pick<Reply, 'body'>): MultiResult[] {
     results.push({ type, err, ...(hasBody && readResultBody(body, type)) });
   }
   return results;
+}
+
+/** The error of each operation of a multi, whose reply must have a body. */
+export function multiErrors(reply: Pick<Reply, 'body'>): number[] {
+  return readMultiResults(reply).map(({ err }) => err);
 }
 
 /** The body of the reply to an operation that a multi or multiRead may contain. */

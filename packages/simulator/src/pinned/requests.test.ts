@@ -107,7 +107,8 @@ pin('throttled-write', 'a burst beyond the limit of uncommitted bytes', (withhel
   const ensembleLimits = { outstandingBytesMax: 2000 };
   const cluster = started({ withheld, areTight: true, ensembleLimits });
   const writes = Array.from({ length: 20 }, (_, i) => create(`/${i}`, 'x'.repeat(1000)));
-  cluster.ask(cluster.client(1, cluster.followers[0]), ...writes);
+  const parts = [create('/m'), create('/n')];
+  cluster.ask(cluster.client(1, cluster.followers[0]), ...writes, { kind: 'multi', parts });
 });
 
 pin('greedy-write-refused', 'a multi whose transaction is too long', (withheld) => {

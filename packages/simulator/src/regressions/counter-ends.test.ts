@@ -118,10 +118,13 @@ test('creates of every kind below a full counter succeed, without an election', 
   assert.doesNotMatch(run.log, complaints);
 });
 
-test('the last sequence number repeats, as in ZooKeeper', () => {
-  const { client } = new Run().fillCounter();
-  assert.equal(client.call(...sequential('/busy/n')).body.readString(), '/busy/n2147483647');
-  assert.equal(client.call(...sequential('/busy/n')).err, ErrorCode.nodeExists);
+test('no sequence number is given twice, and the log names the full counter', () => {
+  const run = new Run().send(multi([raise(create('/busy/old'), createCounterMax - 1)]));
+  const { client } = run;
+  assert.equal(client.call(...sequential('/busy/a')).body.readString(), '/busy/a2147483646');
+  assert.equal(client.call(...sequential('/busy/b')).err, ErrorCode.nodeExists);
+  assert.equal(client.call(...sequential('/busy/c')).err, ErrorCode.nodeExists);
+  assert.match(run.log, /the parent of "\/busy\/b" has used up its sequence numbers/);
 });
 
 test('a client that reconnects hears of a child that was created below a full counter', () => {

@@ -11,6 +11,7 @@ import {
   getChildren2,
   getData,
   multi,
+  multiErrors,
   onPathWith,
   readMultiResults,
   readStrings,
@@ -296,7 +297,10 @@ test('a multi never produces a transaction too long for log readers', () => {
   }
   const acl = [{ perms: 31, id: { scheme: 'auth', id: '' } }];
   const creates = Array.from({ length: 1000 }, (_, i) => create(`/a${i}`, { acl }));
-  assert.equal(client.call(...multi(creates)).err, ErrorCode.marshallingError);
+  assert.deepEqual(
+    multiErrors(client.call(...multi(creates))),
+    creates.map(() => ErrorCode.marshallingError),
+  );
   assert.equal(server.notices.at(-1)?.kind, 'write-refused');
   assert.equal(client.call(...exists('/a0')).err, ErrorCode.noNode);
   assert.equal(client.call(...create('/a0', { acl })).err, ErrorCode.ok);

@@ -65,6 +65,17 @@ test('a replay has the events, the order and the zxids that a connected client h
   assert.deepEqual(events, live.takeEvents());
 });
 
+test('a client that does not ask gets no replay, so that no event comes twice', () => {
+  const { write, startZxid, returning } = start();
+  const lastZxid = write(create('/a/b'));
+  const client = returning();
+  const asksForReplay = false;
+  assert.equal(client.call(...setWatches(startZxid, below, asksForReplay)).zxid, lastZxid);
+  assert.deepEqual(client.takeEvents(), []);
+  write(remove('/a/b'));
+  assert.equal(client.takeEvents().length, 1);
+});
+
 test('the missed events precede the reply, and later ones follow it', () => {
   const { write, startZxid, returning } = start();
   write(create('/a/b'));

@@ -21,6 +21,7 @@ import {
   exists,
   getData,
   multi,
+  multiErrors,
   onPathWith,
   raise,
   reconfig,
@@ -225,10 +226,21 @@ test('a confined client cannot reconfigure, raise, or hide a path behind a malfo
     multi([setAcl('/a', acl('world', 'anyone')), create('/b')]),
     multi([create('/a'), onPathWith(OpCode.setData, '/a', 12_345)]),
   ];
-  assert.deepEqual(
-    writes.map((write) => confined.call(...write).err),
-    writes.map(() => noAuth),
-  );
+  for (const write of writes) {
+    const reply = confined.call(...write);
+    assert.deepEqual(
+      new Set(reply.err === ok ? multiErrors(reply) : [reply.err]),
+      new Set([noAuth]),
+    );
+  }
+});
+
+test('a multi that a rule refuses has a result for each operation, also behind a write', () => {
+  const confined = start({ kind: 'confine', client, write: ['/a'], read: [] }).open();
+  const refused = multi([create('/a/x'), create('/b'), remove('/a/x')]);
+  assert.deepEqual(multiErrors(confined.call(...refused)), [noAuth, noAuth, noAuth]);
+  confined.send(...create('/a'));
+  assert.deepEqual(multiErrors(confined.call(...refused)), [noAuth, noAuth, noAuth]);
 });
 
 test('the replay of missed events leaves out other subtrees', () => {

@@ -19,6 +19,7 @@ import {
   type ModelCaller,
   type ModelWrite,
   newTree,
+  refusedAnswer,
 } from '../model/model-tree.ts';
 import { ModelWatches } from '../model/model-watches.ts';
 import { acl, auth } from '../model/operations.ts';
@@ -230,7 +231,7 @@ export class RulesRun {
     if (!this.#confinementOf(user).mayWrite(write)) {
       this.counts.refusedWrites++;
       if (this.#rulesOf(user).length === 0) this.counts.reservedWrites++;
-      assert.equal(reply.err, ErrorCode.noAuth, JSON.stringify(write));
+      assertAnswer(write, reply, refusedAnswer(write, ErrorCode.noAuth));
       return;
     }
     const { err, body, tree, changes } = applyWrite(

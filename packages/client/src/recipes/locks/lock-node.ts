@@ -8,7 +8,7 @@ import { errorKind, retry, untilAnswered, untilWritable, untimed } from '../../r
 import { protectedCreate } from '../../znodes/protected-create.ts';
 import { LeaseLostError } from '../primitives/errors.ts';
 import { isInContact, type LeaseState } from '../primitives/lease-state.ts';
-import { validateSequenceNumber } from '../primitives/sequence-numbers.ts';
+import { explainFailedCreate, validateSequenceNumber } from '../primitives/sequence-numbers.ts';
 import {
   onWatchInDoubt,
   removeWatch,
@@ -87,6 +87,7 @@ export class LockNode {
     { parent, name, prefix, data, acl, isPlaceKept = false }: LockNodeOptions,
     signal: AbortSignal,
   ): Promise<LockNode> {
+    const failed = `Cannot join the queue for ${parent}`;
     let token = 0n;
     const path = await protectedCreate(
       zk,
@@ -105,12 +106,14 @@ export class LockNode {
         token = created.stat.czxid;
         return created.path;
       },
-    );
+    ).catch((error: unknown) => {
+      throw explainFailedCreate(error, parent, failed);
+    });
     const node = new LockNode(zk, path, token);
     if (isPlaceKept) node.#replaceable = name;
     try {
       const number = sequenceOf(node.name, [name]) ?? '';
-      validateSequenceNumber(number, parent, `Cannot join the queue for ${parent}`);
+      validateSequenceNumber(number, parent, failed);
     } catch (error) {
       node.deleteInBackground();
       throw error;

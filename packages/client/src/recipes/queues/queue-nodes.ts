@@ -1,5 +1,5 @@
 import { childPath } from '@meerkat/protocol';
-import { NodeExistsError, NoNodeError } from '../../base/errors.ts';
+import { NoNodeError } from '../../base/errors.ts';
 import { validatePath } from '../../base/paths.ts';
 import type { ZooKeeper } from '../../client/zookeeper.ts';
 import type { RequestOptions } from '../../requests/request.ts';
@@ -8,7 +8,7 @@ import { LockNode } from '../locks/lock-node.ts';
 import { releaseClaim, tryClaim } from '../primitives/claims.ts';
 import { LeaseLostError } from '../primitives/errors.ts';
 import { isInContact } from '../primitives/lease-state.ts';
-import { numbersUsedUp } from '../primitives/sequence-numbers.ts';
+import { explainFailedCreate, numbersUsedUp } from '../primitives/sequence-numbers.ts';
 import { type WaitOptions, withTimeout } from '../primitives/waiting.ts';
 import { readChildren, readZnode, syncAndRead, unlessMissing } from '../primitives/znodes.ts';
 import { ItemDeleter, type Taker } from './item-deleter.ts';
@@ -60,8 +60,7 @@ export class QueueNodes {
     try {
       item = await this.#zk.create(prefix, data, options);
     } catch (error) {
-      // At its end the counter returns the same number again and again.
-      throw error instanceof NodeExistsError ? numbersUsedUp('2147483647', path, failed) : error;
+      throw explainFailedCreate(error, path, failed);
     }
     const number = item.slice(prefix.length);
     if (!number.startsWith('-')) return;

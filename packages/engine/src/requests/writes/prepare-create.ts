@@ -1,4 +1,13 @@
-import { CreateFlag, checkPath, ErrorCode, noRoomCode, OpCode, Perms } from '@meerkat/protocol';
+import {
+  CreateFlag,
+  checkPath,
+  decodeUtf8,
+  ErrorCode,
+  hasSequentialFlag,
+  noRoomCode,
+  OpCode,
+  Perms,
+} from '@meerkat/protocol';
 import { fixupAcl, openAcl } from '../../access/access.ts';
 import { writeAclVector } from '../../access/acl-wire.ts';
 import type { ChangeRecord } from '../../transactions/change-record.ts';
@@ -6,7 +15,7 @@ import { keeperZnodeAt } from '../../transactions/keeper-znodes.ts';
 import type { WriteContext } from '../../transactions/replica-state.ts';
 import { isNull, isTooDeep, lastSlash } from '../../transactions/request-path.ts';
 import { continueHash } from '../../tree/memory/path-index.ts';
-import { createCounterAfter } from '../../tree/znodes/counters.ts';
+import { createCounterAfter, createCounterMax } from '../../tree/znodes/counters.ts';
 import { isDigestedPath, prefixStateAt } from '../../tree/znodes/digest.ts';
 import { containerOwner, isEphemeralOwner, ttlOwner } from '../../tree/znodes/ephemeral-type.ts';
 import { CreateRequest } from './create-request.ts';
@@ -53,7 +62,7 @@ export function prepareCreate(context: WriteContext, type: OpCode, counterMin?: 
   }
   request.hash = continueHash(parentHash, name.bytes, name.start + slash - path.start, name.end);
   const existing = outstanding.find(name.bytes, name.start, name.end, request.hash);
-  if (existing !== null) return ErrorCode.nodeExists;
+  if (existing !== null || repeatsNumber(context, request, parent)) return ErrorCode.nodeExists;
   if (isEphemeralOwner(parent.ownerHi, parent.ownerLo, config)) {
     return ErrorCode.noChildrenForEphemerals;
   }
@@ -74,6 +83,23 @@ export function prepareCreate(context: WriteContext, type: OpCode, counterMin?: 
   writeTransaction(context, request, counter);
   recordChange(context, request, parent, counter, recordStart);
   return ErrorCode.ok;
+}
+
+/**
+ * Whether a sequential create would get the last number of a full counter. ZooKeeper gives that
+ * number again and again, so that two clients can hold one lock.
+ */
+function repeatsNumber(
+  context: WriteContext,
+  request: CreateRequest,
+  parent: ChangeRecord,
+): boolean {
+  if (parent.createCounter !== createCounterMax || !hasSequentialFlag(request.flags)) return false;
+  const path = decodeUtf8(context.reader.bytes, request.path.start, request.path.end);
+  context.state.onWriteRefused(
+    `the parent of ${JSON.stringify(path)} has used up its sequence numbers. Delete the parent, and create it again`,
+  );
+  return true;
 }
 
 /** Requests are prepared one after the other, so one object is enough. */

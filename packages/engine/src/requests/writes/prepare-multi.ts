@@ -75,7 +75,7 @@ export function prepareMulti(context: WriteContext): ErrorCode {
       keeper?.removal.onFailed();
       if (error === ErrorCode.marshallingError) return error;
       writer.length = countAt;
-      writeFailure(writer, count, i, error);
+      writeFailure(writer, count, error, i);
       return ErrorCode.ok;
     }
     // The bytes behind a check are a receipt for Keeper's clients.
@@ -185,18 +185,22 @@ type CreateCode =
 /** `done` and `err` of a MultiHeader, after its type. */
 const headerRestBytes = 5;
 
-/** Writes a vector of `count` error transactions, of 12 bytes each. */
-function writeFailure(
+/**
+ * Writes the transaction of a failed multi: a vector of `count` errors, of 12 bytes each.
+ *
+ * @param failedIndex null if the multi is refused as a whole. Then each operation has the error.
+ */
+export function writeFailure(
   writer: JuteWriter,
   count: number,
-  failedIndex: number,
   error: ErrorCode,
+  failedIndex: number | null,
 ): void {
   writer.writeInt(count);
   for (let i = 0; i < count; i++) {
     writer.writeInt(OpCode.error);
     writer.writeInt(4);
-    if (i === failedIndex) writer.writeInt(error);
+    if (failedIndex === null || i === failedIndex) writer.writeInt(error);
     else writer.writeInt(i < failedIndex ? ErrorCode.ok : ErrorCode.runtimeInconsistency);
   }
 }

@@ -7,6 +7,7 @@ import {
   JuteReader,
   JuteWriter,
   makeZxid,
+  noRoomCode,
   OpCode,
   type ReconfigRequest,
   readReconfigRequest,
@@ -31,11 +32,12 @@ import {
 import { noNode } from '../../tree/tree.ts';
 import { digestVersion } from '../../tree/znodes/digest.ts';
 import { proposedType } from './lone-keeper-write.ts';
+import { multiLength } from './multi-length.ts';
 import { PendingSyncs } from './pending-syncs.ts';
 import { PendingTransactions } from './pending-transactions.ts';
 import { mayReconfigure, prepareConfig } from './prepare-config.ts';
 import { prepareDeleteContainer } from './prepare-delete.ts';
-import { prepareMulti, prepareOperation } from './prepare-multi.ts';
+import { prepareMulti, prepareOperation, writeFailure } from './prepare-multi.ts';
 import { prepareCloseSession, prepareCreateSession } from './prepare-session.ts';
 import type { WriteRequest, WriteRoute } from './write-route.ts';
 
@@ -374,11 +376,6 @@ export class WritePipeline implements WriteRoute {
     if (this.#proposals === null || type === OpCode.createSession || type === OpCode.closeSession) {
       return ErrorCode.ok;
     }
-    const { outstandingBytes } = this.#proposals;
-    if (outstandingBytes > this.#outstandingBytesMax) {
-      this.#state.onWriteRefused(`${outstandingBytes} bytes of transactions are not committed yet`);
-      return ErrorCode.throttledOp;
-    }
     if (sessionHi === 0 && sessionLo === 0) return ErrorCode.ok;
     const session = this.#state.sessions.get(sessionHi, sessionLo);
     if (session === undefined) return this.#checkUnknownSession(sessionHi, sessionLo);
@@ -404,10 +401,16 @@ export class WritePipeline implements WriteRoute {
     return ErrorCode.ok;
   }
 
-  /** Writes the record of a transaction. Refuses one that other servers could not read. */
+  /**
+   * Writes the record of a transaction. Refuses a write while too many are uncommitted, and a write
+   * that other servers could not read.
+   */
   #prepareRecord(type: TransactionCode, start: number): ErrorCode {
     const context = this.#context;
     const { reader, authIds, writer } = context;
+    const requestAt = reader.position;
+    const recordAt = writer.length;
+    if (this.#isBacklogged(type)) return this.#refuse(type, noRoomCode);
     const { outstanding } = context.state;
     outstanding.beginOperation();
     const isLong = mayBeTooLong(reader.remaining, authIds, this.#transactionBytesMax);
@@ -418,14 +421,37 @@ export class WritePipeline implements WriteRoute {
       if (writer.length <= context.lengthMax) return error;
       outstanding.rollBack();
       context.known.node = noNode;
-      this.#refuseLong(type);
-      return ErrorCode.marshallingError;
+      this.#reportLong(type);
+      reader.position = requestAt;
+      writer.length = recordAt;
+      return this.#refuse(type, ErrorCode.marshallingError);
     } finally {
       outstanding.commit();
     }
   }
 
-  #refuseLong(type: OpCode): void {
+  /** Whether a write finds no room among the uncommitted ones. Sessions always begin and end. */
+  #isBacklogged(type: OpCode): boolean {
+    const bytes = this.#proposals?.outstandingBytes ?? 0;
+    if (bytes <= this.#outstandingBytesMax) return false;
+    if (type === OpCode.createSession || type === OpCode.closeSession) return false;
+    this.#state.onWriteRefused(`${bytes} bytes of transactions are not committed yet`);
+    return true;
+  }
+
+  /**
+   * Refuses a write for a reason that ZooKeeper does not have. A multi gets the error for each of
+   * its operations, because the C client aborts its program at a reply to a multi without results.
+   */
+  #refuse(type: OpCode, error: ErrorCode): ErrorCode {
+    const { reader, writer } = this.#context;
+    const count = type === OpCode.multi ? multiLength(reader) : 0;
+    if (count === 0) return error;
+    writeFailure(writer, count, error, null);
+    return ErrorCode.ok;
+  }
+
+  #reportLong(type: OpCode): void {
     const { state, sessionHi, sessionLo } = this.#context;
     const session = formatLong(sessionHi, sessionLo);
     state.onWriteRefused(

@@ -63,7 +63,7 @@ export const clientLimitKeys: readonly ConfigurationKey[] = [
     'watchReplay',
     oneOf({ on: true, off: false }),
     'on',
-    'sends the persistent watches of a client that reconnects the events that they have missed. Only in Meerkat',
+    "lets Meerkat's client ask for the events that its persistent watches have missed during a reconnect. Only in Meerkat",
     'server.replica.watchReplay',
   ),
   supported(
