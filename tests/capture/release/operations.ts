@@ -283,8 +283,9 @@ export async function journal(release: Release, folder: string): Promise<Expecte
     pipeline(socket, upstream, () => {});
     upstream.on('data', (reply: Buffer) => {
       // The answered parts are the ACL, and the first multi.
-      const { witness, zxids = [] } = files.readJournal()?.progress ?? {};
-      if (witness !== undefined && zxids.length === 2) undo.signal('SIGKILL');
+      const progress = files.readJournal()?.progress;
+      if (sentinelOf(progress) !== undefined && progress.zxids?.length === 2)
+        undo.signal('SIGKILL');
       else socket.write(reply);
     });
   });
@@ -299,7 +300,7 @@ export async function journal(release: Release, folder: string): Promise<Expecte
 
   const { plan, progress } = files.readJournal() ?? assert.fail('the run has left no journal');
   const { version } = (await zk.getData(progress.place?.path ?? '')).stat;
-  assert.equal(version - 1, progress.witness?.version, 'the last part is written');
+  assert.equal(version - 1, sentinelOf(progress)?.version, 'the last part is written');
   const [answered, unanswered] = [progress.written - 1, progress.written].map((position) => {
     assert.equal(plan.edits[position]?.type, 'create');
     return plan.edits[position].path;
@@ -336,4 +337,9 @@ export async function clone(release: Release, folder: string): Promise<Expected>
   keepOnly(folder, 'data');
   keepOnly(join(folder, 'data'), 'version-2', 'cloned');
   return { tree, facts: Number(readFileSync(join(folder, 'data/version-2/restored'), 'utf8')) };
+}
+
+/** Releases up to 0.8.0 call the sentinel of a journal `witness`. */
+function sentinelOf(progress) {
+  return progress?.sentinel ?? progress?.witness;
 }

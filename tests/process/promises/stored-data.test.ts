@@ -378,7 +378,7 @@ async function subtreeJournal(t: TestContext, folder: string, expected: Expected
     return contentOf(await readTree(zk, '/parts'));
   };
 
-  // Only `witness` shows that the run has created this znode, and so must not create it again.
+  // Only the sentinel shows that the run has created this znode, and so must not create it again.
   assert.deepEqual(
     await finish('--resume', (zk) => zk.delete(unanswered)),
     contentOf(tree.filter(({ path }) => path !== unanswered)),

@@ -20,7 +20,8 @@ export class AttemptTruth {
   readonly own: readonly Revision[];
   /** Its first trial. The plan was made before, so it knows of no later change. */
   readonly plannedZxid: number;
-  readonly #unfinished: readonly Revision[];
+  /** The first halves of huge values that an interruption has left without their second one. */
+  readonly unfinished: readonly Revision[];
   readonly #runs: ReadonlyMap<string | null, Run>;
 
   constructor(attempt: Attempt, timeline: Timeline) {
@@ -36,7 +37,7 @@ export class AttemptTruth {
     const { joined, unfinished } = joinHalves(own, (path) =>
       [this.good(path), timeline.at(path, attempt.startZxid)].map((state) => state?.data),
     );
-    [this.own, this.#unfinished] = [joined, unfinished];
+    [this.own, this.unfinished] = [joined, unfinished];
     const trial = timeline.transactions.find((each) => {
       return this.isOwn(each) && each.type !== OpCode.createSession;
     });
@@ -50,7 +51,7 @@ export class AttemptTruth {
 
   /** Whether a subtree has a znode whose huge value an interruption has kept from following. */
   isAboveUnfinished(root: string): boolean {
-    return this.#unfinished.some(({ path }) => isInSubtree(path, root));
+    return this.unfinished.some(({ path }) => isInSubtree(path, root));
   }
 
   /** Whether a change is part of its roll-back. */

@@ -137,10 +137,40 @@ async function hugeValues(script: Script, damage: (path: string) => Promise<unkn
   await script.accident(() => Promise.all(items.map(damage)));
 }
 
+for (const [name, damage] of [
+  ['deleted', (zk: ZooKeeper) => zk.delete('/app/a')],
+  ['replaced', (zk: ZooKeeper) => zk.setData('/app/a', 'wrong'.padEnd(985, '.'))],
+] as const) {
+  scripted(
+    `a roll-back finds the first half of a ${name} value that fills a request`,
+    async (script) => {
+      await script.create('/app');
+      await script.zk.create('/app/a');
+      for (let i = 0; i < 5; i++) await script.zk.setData('/app/a', 'good'.padEnd(985, '.'));
+      await script.accident(
+        async () => {
+          await script.zk.delete('/app/a');
+          await script.zk.create('/app/a');
+          await damage(script.zk);
+        },
+        { isSuperuser: true },
+      );
+      const valueOf = async () => (await script.zk.getData('/app/a').catch(() => null))?.data;
+      const before = await valueOf();
+      await script.run('begin', ['request', 2]);
+      await script.zk.sync();
+      assert.equal(await valueOf(), null);
+      assert.deepEqual(await script.finish('rollBack'), []);
+      await script.zk.sync();
+      assert.deepEqual(await valueOf(), before);
+    },
+  );
+}
+
 scripted('a resume does not create a consumed huge item again', async (script) => {
   await hugeValues(script, (path) => script.zk.delete(path));
   await script.run('begin', ['reply', 2]);
-  assert.equal(script.folder.readJournal()?.progress.witness, undefined);
+  assert.equal(script.folder.readJournal()?.progress.sentinel, undefined);
   await script.zk.delete('/app/b');
   assert.deepEqual(await script.finish('resume'), ['/app/b']);
   assert.deepEqual(await script.names(), ['a', 'c']);
@@ -149,7 +179,7 @@ scripted('a resume does not create a consumed huge item again', async (script) =
 scripted('a resume does not set a huge value again that a client has set back', async (script) => {
   await hugeValues(script, (path) => script.zk.setData(path, 'wrong'));
   await script.run('begin', ['reply', 2]);
-  assert.equal(script.folder.readJournal()?.progress.witness, undefined);
+  assert.equal(script.folder.readJournal()?.progress.sentinel, undefined);
   await script.zk.setData('/app/b', 'wrong');
   assert.deepEqual(await script.finish('resume'), ['/app/b']);
   assert.equal((await script.zk.getData('/app/b')).data?.length, 'wrong'.length);
@@ -180,14 +210,14 @@ scripted('a resume reports the znodes that an interrupted resume has skipped', a
   assert.deepEqual(await script.finish('resume'), ['/app/a']);
 });
 
-scripted('a resume reports a znode that a part without a witness has left out', async (script) => {
+scripted('a resume reports a znode that a part without a sentinel has left out', async (script) => {
   await wrongValues(script);
   await script.run('begin', ['request', 1]);
   await script.zk.setData('/app/a', 'newer');
   await script.run('resume', ['reply', 1]);
-  // The first journals have neither a witness nor marks.
+  // The first journals have neither a sentinel nor baselines.
   const journal = script.folder.readJournal() as Journal;
-  journal.save({ ...journal.progress, witness: undefined });
+  journal.save({ ...journal.progress, sentinel: undefined });
   assert.deepEqual(await script.finish('resume'), ['/app/a']);
 });
 
@@ -316,7 +346,7 @@ for (const [mode, step] of [
       await script.accident(damage, { curtain: true });
       // The curtain, the create of `a`, and then the root's data.
       await script.run('begin', [step, 3]);
-      assert.ok(script.folder.readJournal()?.progress.marks?.has('/app'));
+      assert.ok(script.folder.readJournal()?.progress.baselines?.has('/app'));
       await zk.setData('/app', 'newer');
       assert.deepEqual(await script.finish(mode), ['/app']);
       await zk.sync();

@@ -82,7 +82,7 @@ function checkRestored(truth: AttemptTruth, { skipped, endZxid }: Result): void 
 
 function checkRolledBack(truth: AttemptTruth, { skipped, endZxid }: Result): void {
   const { startZxid } = truth.attempt;
-  for (const step of truth.own) {
+  for (const step of [...truth.own, ...truth.unfinished]) {
     const { path, type, before, zxid } = step;
     if (truth.isRollBack(step) || truth.isNeutral(step)) continue;
     if (skipped.includes(path)) continue;

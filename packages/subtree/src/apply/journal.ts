@@ -1,9 +1,9 @@
 import type { SessionTicket } from '@meerkat/client/browser';
 import { PathMap, type Zxid } from '@meerkat/protocol';
-import { compareEdits, invertEdit } from '../plan/edit.ts';
+import { compareEdits, type Edit, invertEdit } from '../plan/edit.ts';
 import { openedPlan, type RepairPlan, type StoredPlan } from '../plan/repair-plan.ts';
 import type { Numbers } from '../tree/live-tree.ts';
-import type { Mark } from './marks.ts';
+import type { Baseline } from './baselines.ts';
 import type { ProgressPlace } from './progress-znode.ts';
 import type { ChangeStart } from './written.ts';
 
@@ -40,6 +40,8 @@ export interface Progress {
   readonly written: number;
   /** Number of edits that may have been written. */
   readonly sent: number;
+  /** The last edit whose first half may be written. That half leaves the znode without a value. */
+  readonly half?: number;
   readonly isRollingBack: boolean;
   /** Number of plans of the repair. Default 1. */
   readonly planCount?: number;
@@ -49,11 +51,11 @@ export interface Progress {
   readonly session?: SessionTicket | undefined;
   readonly place?: ProgressPlace | undefined;
   /** A number that the part from `written` to `sent` changes, as it was before. */
-  readonly witness?: Witness | undefined;
+  readonly sentinel?: Sentinel | undefined;
   /** The transactions of all written parts. Absent if one of them may be unknown. */
   readonly zxids?: readonly Zxid[] | undefined;
-  /** In place of `witness`, if there is no progress znode, or the part has no room to write it. */
-  readonly marks?: ReadonlyMap<string, Mark> | undefined;
+  /** In place of `sentinel`, if there is no progress znode, or the part has no room to write it. */
+  readonly baselines?: ReadonlyMap<string, Baseline> | undefined;
   /** The edits that no run has written, because other clients have done or prevented them. */
   readonly unwritten?: ReadonlySet<number>;
   /** The reasons why edits were skipped. */
@@ -65,7 +67,7 @@ export interface Progress {
 }
 
 /** The version of the progress znode, or the ACL version of a znode that gets another ACL. */
-export interface Witness {
+export interface Sentinel {
   readonly path: string;
   readonly czxid: number | undefined;
   readonly version?: number;
@@ -118,7 +120,10 @@ function journalAt(files: JournalFiles, position: number, plan?: RepairPlan): Jo
 export function rollBackJournal(journal: Journal): Journal {
   const { plan, progress } = journal;
   const edits = plan.edits
-    .filter((_, position) => mayBeWritten(progress, position))
+    .flatMap((edit, position) => {
+      if (isHalfWritten(progress, position)) return withoutValue(edit);
+      return mayBeWritten(progress, position) ? edit : [];
+    })
     .map(invertEdit)
     .sort(compareEdits);
   const minimums = new PathMap<Numbers>();
@@ -138,6 +143,16 @@ export function rollBackJournal(journal: Journal): Journal {
 /** Whether a run may have written the edit at a position. */
 export function mayBeWritten({ sent, unwritten }: Progress, position: number): boolean {
   return position >= 0 && position < sent && !unwritten?.has(position);
+}
+
+/** Whether a run may have written the first half of the edit at a position, and not its value. */
+export function isHalfWritten(progress: Progress, position: number): boolean {
+  return position === progress.half && !mayBeWritten(progress, position);
+}
+
+function withoutValue(edit: Edit): Edit {
+  if (edit.type === 'create') return { ...edit, content: { ...edit.content, data: null } };
+  return edit.type === 'set' ? { ...edit, to: null } : edit;
 }
 
 const start: Progress = { written: 0, sent: 0, isRollingBack: false, zxids: [] };

@@ -7,14 +7,15 @@ import { fitEdits, RepairFit, type Veto } from '../plan/fit-edits.ts';
 import type { RepairPlan } from '../plan/repair-plan.ts';
 import type { LiveTree, LiveZnode } from '../tree/live-tree.ts';
 import type { Present } from '../tree/present.ts';
+import { isUnwritten, possibleZxids } from './baselines.ts';
 import {
+  isHalfWritten,
   type Journal,
   mayBeWritten,
   type Progress,
   type RepairJournal,
   rollBackJournal,
 } from './journal.ts';
-import { isUnwritten, possibleZxids } from './marks.ts';
 
 /** The rest of one plan. Its conflicts include those that earlier runs have skipped. */
 export interface RestPlan extends RepairPlan {
@@ -135,26 +136,26 @@ function writtenByOthers({ plan, progress }: Recorded, edit: Edit, now: LiveZnod
 
 /** Returns the progress with or without the unanswered part, as far as that is certain. */
 async function examineLastPart({ plan, progress }: Journal, present: Present): Promise<Progress> {
-  const { written, sent, marks, witness, zxids } = progress;
-  if (witness !== undefined) {
-    await present.read([witness.path]);
-    const now = present.znodes.get(witness.path);
-    const isAcl = witness.version === undefined;
-    if (now === undefined || now.czxid !== witness.czxid)
+  const { written, sent, baselines, sentinel, zxids } = progress;
+  if (sentinel !== undefined) {
+    await present.read([sentinel.path]);
+    const now = present.znodes.get(sentinel.path);
+    const isAcl = sentinel.version === undefined;
+    if (now === undefined || now.czxid !== sentinel.czxid)
       return isAcl ? progress : { ...progress, zxids: undefined };
-    if (isAcl ? now.aversion === witness.aversion : now.version === witness.version)
-      return { ...progress, sent: written, witness: undefined };
+    if (isAcl ? now.aversion === sentinel.aversion : now.version === sentinel.version)
+      return { ...progress, sent: written, sentinel: undefined };
     // Any client may have set an ACL.
     return isAcl ? progress : { ...settle(progress), zxids: zxids && [...zxids, now.mzxid] };
   }
-  if (marks === undefined) return sent > written ? { ...progress, zxids: undefined } : progress;
+  if (baselines === undefined) return sent > written ? { ...progress, zxids: undefined } : progress;
   const edits = plan.edits
     .slice(written, sent)
     .filter((_, i) => mayBeWritten(progress, written + i));
-  await present.read([...marks.keys(), ...edits.map(({ path }) => path)]);
-  if (isUnwritten(edits, marks, present.znodes))
-    return { ...progress, sent: written, marks: undefined };
-  const possible = possibleZxids(edits, marks, present.znodes, plan.minimums);
+  await present.read([...baselines.keys(), ...edits.map(({ path }) => path)]);
+  if (isUnwritten(edits, baselines, present.znodes))
+    return { ...progress, sent: written, baselines: undefined };
+  const possible = possibleZxids(edits, baselines, present.znodes, plan.minimums);
   return { ...progress, zxids: zxids && [...zxids, ...possible] };
 }
 
@@ -162,8 +163,8 @@ async function examineLastPart({ plan, progress }: Journal, present: Present): P
  * Counts an unanswered part as written. Without any evidence, the content of its znodes decides.
  */
 function settle(progress: Progress): Progress {
-  if (progress.marks === undefined && progress.witness === undefined) return progress;
-  return { ...progress, written: progress.sent, marks: undefined, witness: undefined };
+  if (progress.baselines === undefined && progress.sentinel === undefined) return progress;
+  return { ...progress, written: progress.sent, baselines: undefined, sentinel: undefined };
 }
 
 /** Compares the edits from `written` on with the present, and records those that are left out. */
@@ -262,7 +263,8 @@ async function lookBehindCurtain(
 /** Returns the root's data if the plan has read or written it; else undefined. */
 function dataByZxid({ plan, progress }: Recorded, path: string, { mzxid }: LiveZnode) {
   const edit = plan.edits.find((each) => each.path === path && each.type !== 'setAcl');
-  if (progress.zxids?.includes(mzxid))
+  const isHalf = edit !== undefined && isHalfWritten(progress, plan.edits.indexOf(edit));
+  if (!isHalf && progress.zxids?.includes(mzxid))
     return edit?.type === 'set' ? edit.to : edit?.type === 'create' ? edit.content.data : undefined;
   const isBefore = mzxid === plan.present.get(path)?.mzxid || progress.back?.zxids?.includes(mzxid);
   return isBefore && edit?.type === 'set' ? edit.from : undefined;

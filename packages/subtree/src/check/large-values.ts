@@ -31,7 +31,7 @@ export function divideUnit(
     const writes = unit.writes.with(-1, { ...last, data });
     const bytes = writesBytes([...writes, ...added], room.chroot);
     if (second !== null && multiBytes + bytes <= room.requestBytesMax)
-      return [{ writes, editCount: 0, bytes }, second];
+      return [{ writes, editCount: 0, halfEdit: edit, bytes }, second];
   }
   return null;
 }

@@ -8,6 +8,8 @@ export interface Part {
   /** The number of edits that they complete, and the last of them. */
   readonly editCount: number;
   readonly lastEdit?: Edit | undefined;
+  /** The edit of a huge value whose first half ends this part. The next part has the value. */
+  readonly halfEdit?: Edit | undefined;
 }
 
 /** A part with the room that it needs in a multi. */
@@ -21,20 +23,21 @@ export function joinParts(
   bytesMax: number,
   writesMax: number,
 ): Part[] {
-  const joined: { writes: Write[]; editCount: number; lastEdit: Edit | undefined }[] = [];
+  const joined: ({ -readonly [Key in keyof Part]: Part[Key] } & { writes: Write[] })[] = [];
   let lastBytes = 0;
-  for (const { writes, editCount, lastEdit, bytes } of parts) {
+  for (const { writes, editCount, lastEdit, halfEdit, bytes } of parts) {
     const last = joined.at(-1);
     const fits =
       last && lastBytes + bytes <= bytesMax && last.writes.length + writes.length <= writesMax;
     lastBytes = fits ? lastBytes + bytes : bytes;
     if (!fits) {
-      joined.push({ writes: [...writes], editCount, lastEdit });
+      joined.push({ writes: [...writes], editCount, lastEdit, halfEdit });
       continue;
     }
     for (const write of writes) last.writes.push(write);
     last.editCount += editCount;
     last.lastEdit = lastEdit ?? last.lastEdit;
+    last.halfEdit = halfEdit;
   }
   return joined;
 }

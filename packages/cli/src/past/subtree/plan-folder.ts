@@ -93,7 +93,8 @@ export class PlanFolder implements JournalFolder {
   }
 
   readProgress(position: number): Progress | null {
-    return this.#read(numbered('progress', position)) as Progress | null;
+    const stored = this.#read(numbered('progress', position)) as StoredProgress | null;
+    return stored && progressOf(stored);
   }
 
   writeProgress(position: number, progress: Progress): void {
@@ -205,4 +206,19 @@ function hasWritableHome(): boolean {
   } catch {
     return false;
   }
+}
+
+/** The first format has other names for the sentinel and the baselines. */
+interface StoredProgress extends Progress {
+  readonly witness?: Progress['sentinel'];
+  readonly marks?: Progress['baselines'];
+}
+
+function progressOf({ witness, marks, back, ...rest }: StoredProgress): Progress {
+  return {
+    ...(witness && { sentinel: witness }),
+    ...(marks && { baselines: marks }),
+    ...(back && { back: progressOf(back) }),
+    ...rest,
+  };
 }

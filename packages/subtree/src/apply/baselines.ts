@@ -5,51 +5,51 @@ import type { LiveZnode, Numbers, ReadableTree } from '../tree/live-tree.ts';
 import { Present } from '../tree/present.ts';
 
 /** The numbers of a znode before a part. They show later whether the part has changed it. */
-export type Mark = Pick<
+export type Baseline = Pick<
   LiveZnode,
   'czxid' | 'version' | 'aversion' | 'createCounter' | 'childCount'
 >;
 
-/** Returns the marks for the edits of a part. A znode that the session may not read has none. */
-export async function readMarks(
+/** Returns the baselines for the edits of a part. A znode that cannot be read has none. */
+export async function readBaselines(
   tree: ReadableTree,
   edits: readonly Edit[],
-): Promise<Map<string, Mark>> {
+): Promise<Map<string, Baseline>> {
   const present = new Present({ ...tree, observer: undefined });
-  await present.tryToRead(edits.map(markedPath), false);
-  const marks = new Map<string, Mark>();
+  await present.tryToRead(edits.map(baselinePath), false);
+  const baselines = new Map<string, Baseline>();
   for (const [path, { czxid, version, aversion, createCounter, childCount }] of present.znodes)
-    marks.set(path, { czxid, version, aversion, createCounter, childCount });
-  return marks;
+    baselines.set(path, { czxid, version, aversion, createCounter, childCount });
+  return baselines;
 }
 
 /**
  * Whether the present proves that a part was not written. A part is atomic, so one edit is enough.
  *
- * @param present has the znodes of the marks and of the edits
+ * @param present has the znodes of the baselines and of the edits
  */
 export function isUnwritten(
   edits: readonly Edit[],
-  marks: ReadonlyMap<string, Mark>,
+  baselines: ReadonlyMap<string, Baseline>,
   present: ReadonlyMap<string, LiveZnode>,
 ): boolean {
   const children = new PathMap<{ created: number; missing: number }>();
   for (const edit of edits) {
     const { type, path } = edit;
-    const marked = markedPath(edit);
-    const [mark, now] = [marks.get(marked), present.get(marked)];
-    if (mark === undefined || now?.czxid !== mark.czxid) continue;
+    const measured = baselinePath(edit);
+    const [baseline, now] = [baselines.get(measured), present.get(measured)];
+    if (baseline === undefined || now?.czxid !== baseline.czxid) continue;
     if (type === 'delete') return true;
-    if (type === 'set' && now.version === mark.version) return true;
-    if (type === 'setAcl' && now.aversion === mark.aversion) return true;
+    if (type === 'set' && now.version === baseline.version) return true;
+    if (type === 'setAcl' && now.aversion === baseline.aversion) return true;
     if (type !== 'create') continue;
-    const counts = children.get(marked) ?? { created: 0, missing: 0 };
-    children.set(marked, counts);
+    const counts = children.get(measured) ?? { created: 0, missing: 0 };
+    children.set(measured, counts);
     counts.created++;
     if (!present.has(path)) counts.missing++;
     // Each create advances the parent's counter, and each missing child would have been deleted.
-    const creates = (now.createCounter - mark.createCounter) & 0x7fffffff;
-    const deletes = creates - (now.childCount - mark.childCount);
+    const creates = (now.createCounter - baseline.createCounter) & 0x7fffffff;
+    const deletes = creates - (now.childCount - baseline.childCount);
     if (creates < counts.created || deletes < counts.missing) return true;
   }
   return false;
@@ -62,21 +62,21 @@ export function isUnwritten(
  */
 export function possibleZxids(
   edits: readonly Edit[],
-  marks: ReadonlyMap<string, Mark>,
+  baselines: ReadonlyMap<string, Baseline>,
   present: ReadonlyMap<string, LiveZnode>,
   minimums: ReadonlyMap<string, Numbers>,
 ): Zxid[] {
   return edits.flatMap(({ type, path }) => {
-    const [mark, now] = [marks.get(path), present.get(path)];
+    const [baseline, now] = [baselines.get(path), present.get(path)];
     if (now === undefined) return [];
     if (type === 'create') return now.mzxid === now.czxid && now.aversion === 0 ? now.mzxid : [];
     // Behind a curtain, no data shows whether the one write was that of another client.
-    if (type !== 'set' || now.czxid !== mark?.czxid || now.data === undefined) return [];
-    const version = Math.max(mark.version + 1, minimums.get(path)?.version ?? -Infinity);
+    if (type !== 'set' || now.czxid !== baseline?.czxid || now.data === undefined) return [];
+    const version = Math.max(baseline.version + 1, minimums.get(path)?.version ?? -Infinity);
     return now.version === version ? now.mzxid : [];
   });
 }
 
-function markedPath({ type, path }: Edit): string {
+function baselinePath({ type, path }: Edit): string {
   return type === 'create' ? parentOf(path) : path;
 }
