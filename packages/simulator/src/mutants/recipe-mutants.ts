@@ -205,7 +205,7 @@ export const recipeMutants: readonly Mutant[] = [
     fault: 'a configuration is stored again if the answer was lost',
     detectedBy: { violation: 'values are stored once or not at all' },
     file: 'client/recipes/config/config-history.ts',
-    find: 'return record.id === id;',
+    find: 'return record.entry.id === id;',
     replace: 'return false;',
     recipe: 'config',
   },

@@ -46,7 +46,8 @@ export interface ConfigWriteOptions {
  *
  * Layout: a persistent znode per key with the value as JSON; the version of the value is that of
  * the znode. Its children are the kept versions, as in `0000000007` with `{"value": …, "id": …,
- * "comment": …}`. The next write adds the record of a value that was stored by other tools.
+ * "comment": …, "key": …}`. The next write adds the record of a value that was stored by other
+ * tools, and deletes the records that a copy or an import has brought from another znode.
  *
  * @returns as its result the new versions, in the order of `writes`
  * @throws BadVersionError if the server has another version than a given one; ZooKeeperError; or
@@ -91,17 +92,20 @@ export async function readHistory(
   path: string,
   signal: AbortSignal,
 ): Promise<ConfigVersion[]> {
-  const { names } = await readKey(zk, path, signal);
-  const versions = await Promise.all(names.map((name) => readVersion(zk, path, name, signal)));
-  return versions.flatMap((one) => one ?? []).sort((a, b) => b.version - a.version);
+  const { own } = await readKey(zk, path, signal);
+  return own.toReversed().map(({ entry }) => entry);
 }
 
 interface PresentKey {
   /** -1 if the key is missing. */
   readonly version: number;
   readonly data: Uint8Array | null;
-  /** The names of the kept versions, sorted. */
-  readonly names: readonly string[];
+  /** Tells this znode from each copy of it, also in another ensemble. */
+  readonly identity?: string;
+  /** The records of values that this znode has had, oldest first. */
+  readonly own: readonly StoredRecord[];
+  /** The other records. */
+  readonly strays: readonly StoredRecord[];
 }
 
 async function readKey(zk: ZooKeeper, path: string, signal: AbortSignal): Promise<PresentKey> {
@@ -109,72 +113,85 @@ async function readKey(zk: ZooKeeper, path: string, signal: AbortSignal): Promis
   const read: Attempt<[NodeData, string[]]> = (request) =>
     Promise.all([zk.getData(path, request), zk.getChildren(path, request)]);
   const found = await unlessMissing(retry(zk, read, signal));
-  if (found === null) return { version: -1, data: null, names: [] };
-  const [znode, children] = found;
+  if (found === null) return { version: -1, data: null, own: [], strays: [] };
+  const [{ data, stat }, children] = found;
   const names = children.filter((name) => /^\d{10}$/.test(name)).sort();
-  return { version: znode.stat.version, data: znode.data, names };
+  const results = await Promise.all(names.map((name) => readRecord(zk, path, name, signal)));
+  const records = results.filter((record) => record !== null);
+  const identity = `${stat.czxid.toString(16)}@${stat.ctimeMs}`;
+  // A record that is created with its key cannot name the key, and those of 0.8.0 do not. Such a
+  // record counts unless it was overwritten, or stands among the records of another znode.
+  const hasForeign = records.some(({ key }) => key !== undefined && key !== identity);
+  const isOwn = ({ key, isOverwritten, entry }: StoredRecord): boolean =>
+    entry.version <= stat.version &&
+    (key === undefined ? !isOverwritten && !hasForeign : key === identity);
+  const strays = records.filter((record) => !isOwn(record));
+  return { version: stat.version, data, identity, own: records.filter(isOwn), strays };
+}
+
+interface StoredRecord {
+  readonly entry: ConfigVersion & { readonly id: string | null };
+  /** The `identity` of the znode that the record was written for. */
+  readonly key: string | undefined;
+  readonly isOverwritten: boolean;
 }
 
 /** Reads a kept version; null if it was deleted in the meantime. */
-async function readVersion(
+async function readRecord(
   zk: ZooKeeper,
   path: string,
   name: string,
   signal: AbortSignal,
-): Promise<(ConfigVersion & { readonly id: string | null }) | null> {
-  const recordPath = childPath(path, name);
-  const znode = await readZnode(zk, recordPath, signal);
+): Promise<StoredRecord | null> {
+  const znode = await readZnode(zk, childPath(path, name), signal);
   if (znode === null) return null;
-  const record = parseConfig(znode.data, recordPath) as Partial<VersionRecord> | null;
-  const { value: stored = null, comment = null, id = null } = record ?? {};
-  return { version: Number(name), stored, timeMs: znode.stat.ctimeMs, comment, id };
+  const record = parseOrUndefined(znode.data) as RecordFields | null | undefined;
+  const { value: stored = null, comment = null, id = null, key } = record ?? {};
+  const entry = { version: Number(name), stored, timeMs: znode.stat.ctimeMs, comment, id };
+  return { entry, key, isOverwritten: znode.stat.version !== 0 || record === undefined };
 }
 
-interface VersionRecord {
-  readonly value: unknown;
-  readonly id: string;
-  readonly comment: string;
+interface RecordFields {
+  readonly value?: unknown;
+  readonly id?: string;
+  readonly comment?: string;
+  readonly key?: string;
 }
 
 function operationsFor(
   { path, stored }: ConfigWrite,
-  { version, data, names }: PresentKey,
+  { version, data, identity: key, own, strays }: PresentKey,
   id: string,
   { historyMax, comment, acl }: ConfigWriteOptions,
 ): MultiOperation[] {
   const json = JSON.stringify(stored);
-  const record = JSON.stringify({
-    value: stored,
-    id,
-    ...(comment === undefined ? {} : { comment }),
-  });
+  const record = JSON.stringify({ value: stored, id, comment, key });
   const create = (at: string, text: string): MultiOperation => {
     return { op: 'create', path: at, data: text, ...(acl && { acl }) };
   };
   const recordOf = (of: number): string => childPath(path, nameOfVersion(of));
   if (version === -1) return [create(path, json), create(recordOf(0), record)];
-  const kept = names.filter((name) => Number(name) <= version);
-  const strays = names.filter((name) => Number(name) > version);
   const operations: MultiOperation[] = [{ op: 'setData', path, data: json, version }];
-  const remove = (name: string): void => {
-    operations.push({ op: 'delete', path: childPath(path, name) });
+  const remove = ({ entry }: StoredRecord): void => {
+    operations.push({ op: 'delete', path: recordOf(entry.version) });
   };
   strays.forEach(remove);
-  const before =
-    historyMax > 1 && !kept.includes(nameOfVersion(version)) ? encodeRecord(data) : null;
-  if (before !== null) operations.push(create(recordOf(version), before));
+  const lacksRecord = historyMax > 1 && own.at(-1)?.entry.version !== version;
+  const value = lacksRecord ? parseOrUndefined(data) : undefined;
+  if (value !== undefined)
+    operations.push(create(recordOf(version), JSON.stringify({ value, key })));
   operations.push(create(recordOf(version + 1), record));
-  const count = kept.length + (before === null ? 0 : 1) + 1;
-  kept.slice(0, Math.max(0, count - historyMax)).forEach(remove);
+  const count = own.length + (value === undefined ? 0 : 1) + 1;
+  own.slice(0, Math.max(0, count - historyMax)).forEach(remove);
   return operations;
 }
 
-/** The record for a value that was stored by other tools; null if it is not JSON. */
-function encodeRecord(data: Uint8Array | null): string | null {
+/** Returns undefined for bytes that are not JSON, which another tool may have stored. */
+function parseOrUndefined(data: Uint8Array | null): unknown {
   try {
-    return JSON.stringify({ value: parseConfig(data, '') });
+    return parseConfig(data, '');
   } catch {
-    return null;
+    return undefined;
   }
 }
 
@@ -188,8 +205,8 @@ async function wasStored(
 ): Promise<boolean | 'unknown'> {
   // The server of the new connection may be behind the one that received the write.
   await retry(zk, (request) => zk.sync(path, request), signal);
-  const record = await readVersion(zk, path, nameOfVersion(version), signal);
-  if (record !== null) return record.id === id;
+  const record = await readRecord(zk, path, nameOfVersion(version), signal);
+  if (record !== null) return record.entry.id === id;
   return (await readKey(zk, path, signal)).version < version ? false : 'unknown';
 }
 

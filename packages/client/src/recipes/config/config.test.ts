@@ -146,6 +146,41 @@ test('a bounded number of versions is kept for a rollback', async () => {
   await config.close();
 });
 
+for (const ownValues of [[], [100], [100, 101, 102, 103]]) {
+  test(`an import over ${ownValues.length} versions of a key adds none to roll back to`, async () => {
+    const [server, zk] = await serverAndClient();
+    const options = { keys: { limit: keys.limit } };
+    await using staging = await ConfigCenter.start(zk, '/staging', options);
+    await using production = await ConfigCenter.start(zk, '/production', options);
+    for (const limit of [1, 2, 3]) await staging.set({ limit });
+    for (const limit of ownValues) await production.set({ limit });
+    for (const name of ['', ...server.children('/staging/limit').map((each) => `/${each}`)]) {
+      const { data } = await zk.getData(`/staging/limit${name}`);
+      const path = `/production/limit${name}`;
+      if (server.exists(path)) await zk.setData(path, data);
+      else await zk.create(path, data, { parents: 'persistent' });
+    }
+    const kept = async () => (await production.history('limit')).map(({ stored }) => stored);
+    assert.deepEqual(await kept(), ownValues.slice(3));
+    await assert.rejects(production.rollBack('limit', 0), /one that was kept/);
+    await production.set({ limit: 4 });
+    assert.deepEqual(await kept(), [4, 3, ...ownValues.slice(3)]);
+  });
+}
+
+test('the versions that 0.8.0 has kept, without the identity of their key, still count', async () => {
+  const [, zk] = await serverAndClient();
+  await using config = await ConfigCenter.start(zk, '/c', { keys: { limit: keys.limit } });
+  await config.set({ limit: 10 });
+  await zk.setData('/c/limit', '11');
+  await zk.create('/c/limit/0000000001', '{"value":11,"id":"x"}');
+  await config.set({ limit: 12 });
+  assert.deepEqual(
+    (await config.history('limit')).map(({ stored }) => stored),
+    [12, 11, 10],
+  );
+});
+
 for (const loss of ['request', 'reply'] as const) {
   test(`a configuration is stored once if the ${loss} is lost`, async () => {
     const [server, zk] = await serverAndClient();
