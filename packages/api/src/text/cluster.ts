@@ -80,11 +80,11 @@ const accessTexts = {
   publicPasswords: {
     en: [
       'A client can take the session of another.',
-      'Sessions get secret passwords when each member has run Meerkat 0.8.0 or later, without publicSessionPasswords. Start or remove a member that is down.',
+      'Sessions get secret passwords once no member has run ZooKeeper for the longest session timeout, unless publicSessionPasswords is set.',
     ],
     zh: [
       '客户端可以接管其他客户端的会话。',
-      '每个成员都运行过 Meerkat 0.8.0 或更高版本且未设置 publicSessionPasswords 后，会话才会获得保密的密码。请启动或移除已停止的成员。',
+      '在最长的会话超时时间内没有成员运行 ZooKeeper，且未设置 publicSessionPasswords 时，会话才会获得保密的密码。',
     ],
   },
 } as const;

@@ -346,15 +346,11 @@ export class ModelHistory {
       this.#checkInProgress(txnErr, zxid, sent);
       return { ...unchanged(before, header, session), err: txnErr, write, sentMs };
     }
-    if (refusals.has(txnErr)) {
+    if (refusals.has(txnErr))
       this.#checkRefusal(txnErr, before, sent, `${formatZxid(zxid)}, ${session} #${cxid}`);
-    }
-    if (isError && (refusals.has(txnErr) || this.#mayRefuse(sent, txnErr))) {
-      return { ...unchanged(before, header, session), err: txnErr, write, sentMs };
-    }
-    const wholeErr = header.type === OpCode.multi ? refusalOfMulti(reader) : 0;
-    if (this.#mayRefuse(sent, wholeErr)) {
-      const answer = refusedAnswer(write, wholeErr);
+    const wholeErr = header.type === OpCode.multi ? refusalOfMulti(reader) : txnErr;
+    if (refusals.has(txnErr) || this.#mayRefuse(sent, wholeErr)) {
+      const answer = isError ? { err: txnErr } : refusedAnswer(write, wholeErr);
       return { ...unchanged(before, header, session), ...answer, write, sentMs };
     }
     const what = (): string => `${formatZxid(zxid)}, ${session} #${cxid} ${JSON.stringify(write)}`;

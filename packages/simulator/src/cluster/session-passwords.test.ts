@@ -386,6 +386,27 @@ test('a restart of the member that runs ZooKeeper costs the other clients no con
   assert.ok(!owner.isClosed);
 });
 
+for (const hasVoted of [true, false]) {
+  test(`a dead member that has ${hasVoted ? '' : 'never '}voted keeps no password public`, () => {
+    const cluster = new ScriptedCluster({ javaIds: [1, 2, 3] }).start();
+    const [dead, ...others] = cluster.members as [EnsembleMember, ...EnsembleMember[]];
+    cluster.open(cluster.leader, { timeOut: 40_000 });
+    if (!hasVoted) cluster.crash([dead], 'kill');
+    for (const member of others) {
+      replace(cluster, member, 'meerkat');
+      cluster.untilServing(others);
+    }
+    if (hasVoted) cluster.crash([dead], 'kill');
+    cluster.untilServing(others);
+    const isNewPublic = () => isPublic(cluster.open(cluster.leader, { timeOut }).session);
+    assert.ok(isNewPublic());
+    cluster.advance(dead.config.maxSessionTimeoutMs + 2 * cluster.tickTimeMs);
+    assert.ok(!isNewPublic());
+    cluster.start(dead);
+    assert.ok(isNewPublic());
+  });
+}
+
 test('while old sessions change their passwords, a new one is already protected', () => {
   const cluster = new ScriptedCluster({ javaIds: [1] }).start();
   const old = cluster.open(cluster.leader, { timeOut });

@@ -40,6 +40,9 @@ async function adopt(
   else {
     if (addedKeys.length > 0)
       print(`Its zoo.cfg files add what the commands need: ${addedKeys.join(', ')}.`);
+    print(
+      "Each member's directory has the superuser's credentials too, for the commands on that machine. Meerkat cannot take them back from a machine that you remove.",
+    );
     print('The set-up keeps the data where it is, and restarts one member at a time:');
     for (const member of manifest.members)
       print(`  ${folder.member(member.id)}  ${setUpAdvice(member)}`);

@@ -6,6 +6,10 @@ import { parseClaimFields } from '../wire/history-claim.ts';
 /**
  * The members that take secret session passwords (`session-passwords.ts`). Each says so in its
  * votes and when it joins. The votes also show an observer that follows through an observer master.
+ *
+ * A member that is down may run ZooKeeper, so the leader waits for that member, but only for the
+ * longest session timeout. A restart takes less time, and a dead machine must not keep the
+ * passwords public. A member that returns later waits until the passwords are public again.
  */
 export class PasswordMembers {
   /**
@@ -17,6 +21,8 @@ export class PasswordMembers {
   readonly #context: Context;
   /** The last word of each member. */
   readonly #takesSecret = new Map<number, boolean>();
+  /** For how long this member has led since it heard of one that needs public passwords, ms. */
+  #waitedMs = 0;
 
   constructor(context: Context) {
     this.#context = context;
@@ -27,19 +33,24 @@ export class PasswordMembers {
   }
 
   /**
-   * Whether passwords have to be public. Null if that depends on a member that has not been heard,
-   * or on a learner that may return.
+   * Whether passwords have to be public. Null if that depends on a member or a learner that may
+   * still come.
    *
    * @param learners those that have accepted the epoch. They need not be members
    */
   needPublic(learners: readonly Learner[]): boolean | null {
     const { config, ensemble, timeouts, view } = this.#context;
     for (const learner of learners) this.#hear(learner.sid, takesSecretPasswords(learner));
+    const isWaiting = this.#waitedMs < config.maxSessionTimeoutMs;
     const words = [...view.current.config.members.keys()]
-      .filter((id) => id !== ensemble.myId)
+      .filter((id) => isWaiting && id !== ensemble.myId)
       .map((id) => this.#takesSecret.get(id));
+    const hasPublicLearner = learners.some(
+      (each) => each.hasPublicObserver || !takesSecretPasswords(each),
+    );
+    if (hasPublicLearner) this.#waitedMs = 0;
     if (config.publicSessionPasswords || words.includes(false)) return true;
-    if (learners.some((each) => each.hasPublicObserver || !takesSecretPasswords(each))) {
+    if (hasPublicLearner) {
       this.expectedMs = timeouts.syncLimitMs;
       return true;
     }
@@ -49,10 +60,13 @@ export class PasswordMembers {
   /** Counts the time for which this leader has served. */
   advance(elapsedMs: number): void {
     this.expectedMs = Math.max(0, Math.floor(this.expectedMs - elapsedMs));
+    this.#waitedMs += elapsedMs;
   }
 
   #hear(sid: number, takesSecret: boolean): void {
-    if (this.#context.view.member(sid) !== null) this.#takesSecret.set(sid, takesSecret);
+    if (this.#context.view.member(sid) === null) return;
+    this.#takesSecret.set(sid, takesSecret);
+    if (!takesSecret) this.#waitedMs = 0;
   }
 }
 
