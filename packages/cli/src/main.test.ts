@@ -1,5 +1,6 @@
 import assert from 'node:assert/strict';
-import { spawn } from 'node:child_process';
+import { spawn, spawnSync } from 'node:child_process';
+import { basename } from 'node:path';
 import { test } from 'node:test';
 import { fileURLToPath } from 'node:url';
 import { type JuteWriter, OpCode } from '@meerkat/protocol';
@@ -152,3 +153,16 @@ test('bench refuses an option that its workload does not use', async () => {
     }
   });
 });
+
+for (const entry of [launcher, fileURLToPath(new URL('./main.ts', import.meta.url))]) {
+  test(`${basename(entry)} names the version of Node.js that it needs`, () => {
+    const older =
+      "data:text/javascript,Object.defineProperty(process.versions,'node',{value:'22.1.0'})";
+    const { status, stderr } = spawnSync(process.execPath, ['--import', older, entry, '--version']);
+    assert.equal(status, 1);
+    assert.match(
+      String(stderr),
+      /is Node\.js 22\.1\.0\. Put Node\.js 26 or later first on the PATH/,
+    );
+  });
+}

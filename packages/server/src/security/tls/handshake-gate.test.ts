@@ -55,6 +55,22 @@ testBoth('the bytes of a handshake pass only during feed', async (t) => {
   assert.equal(setting.seen[0], 'secure');
 });
 
+testBoth('a hello that the socket has read ahead in two pieces keeps its order', async (t) => {
+  const [client, accepted] = await socketPair(t, 'TLS');
+  await once(accepted, 'readable');
+  const hello = accepted.read(accepted.readableLength);
+  accepted.unshift(hello.subarray(10));
+  accepted.unshift(hello.subarray(0, 10));
+  const gate = new HandshakeGate(accepted, acceptTls, Buffer.alloc(0), {
+    bytesMax: 4096,
+    onWaiting: () => gate.feed(),
+    onTooLong: () => assert.fail('the handshake is short'),
+  });
+  t.after(() => gate.secured.destroy());
+  await Promise.all([once(client, 'secureConnect'), once(gate.secured, 'secure')]);
+  assert.ok(gate.fedBytes > hello.length);
+});
+
 testBoth('a handshake gets no byte beyond its limit', async (t) => {
   const { gate, seen } = await setUp(t, 8);
   gate.feed();
