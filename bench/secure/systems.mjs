@@ -3,7 +3,7 @@ import { execFileSync } from 'node:child_process';
 import { cpSync, mkdirSync, readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { setTimeout as delay } from 'node:timers/promises';
-import { dialOf, parseMix, runLoad } from '@meerkat/cli';
+import { declareStore, dialOf, parseMix, runLoad } from '@meerkat/cli';
 import { javaServerArguments } from '../../tests/support/peers.ts';
 import { freePort } from '../../tests/support/ports.ts';
 import { RunningProgram } from '../../tests/support/running-program.ts';
@@ -54,6 +54,7 @@ export async function createFolder(directory, executable = meerkatPath) {
   );
   const store = join(directory, 'backups');
   mkdirSync(store, { recursive: true });
+  declareStore(store);
   const options = ['--members', members.join(), '--user', user, '--backup', store];
   execFileSync(process.execPath, [executable, 'init', ...options, folder]);
   // Before Meerkat writes to it. The database has the ACL of the root.

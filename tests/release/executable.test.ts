@@ -5,7 +5,7 @@ import type { TestContext } from 'node:test';
 import { connect } from '@meerkat/client';
 import { request } from '../support/admin/http.ts';
 import { asSuperuser, superuserKey } from '../support/admin/superuser.ts';
-import { untilBackup } from '../support/archive/supervised-backup.ts';
+import { backupKeys, untilBackup } from '../support/archive/supervised-backup.ts';
 import { runProgramOk } from '../support/child-processes.ts';
 import { fourLetterWord } from '../support/four-letter-words.ts';
 import { repositoryRoot, temporaryDirectory } from '../support/paths.ts';
@@ -63,7 +63,7 @@ executableTest(
   'the server runs its archiver and a drill from the executable',
   [],
   async (t, meerkat) => {
-    const settings = { 'backup.store': temporaryDirectory('store'), 'backup.interval': '200ms' };
+    const settings = backupKeys(temporaryDirectory('store'));
     const { server, url } = await startServer(t, meerkat, settings);
     await untilBackup(new URL(url).origin, ({ drill }) => drill === 'passed');
     await server.close();

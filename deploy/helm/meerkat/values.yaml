@@ -51,7 +51,7 @@ existingSecret: ""
 # A failing backup leaves the pods ready, but shows in meerkat status and in the alerts.
 backup:
   # s3://bucket/folder, or a folder on a volume that all pods mount. Each release needs its own.
-  # Create a folder below the mount point yourself. For a bucket, pass its variables with
+  # A deeper folder than /mount-point/name must exist. For a bucket, pass its variables with
   # extraEnvFrom, or give a role to the serviceAccount.
   store: ""
   # The key of an encrypted store, such as /secrets/backup.key.

@@ -7,3 +7,4 @@ export { Recorder } from './commands/bench/recorder.ts';
 export { MixSource, type RequestSource, SequenceSource } from './commands/bench/request-source.ts';
 export * from './commands/bench/request-template.ts';
 export { dialOf } from './lookup/target.ts';
+export { declareStore } from './machine/store-folder.ts';

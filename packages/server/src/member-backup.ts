@@ -130,9 +130,8 @@ export class MemberBackup implements TimerListener {
 
   #answering(store: string, firstData: FirstData | null): Answering {
     const { words } = this.#parts;
-    const check = { hasFirstData: firstData !== null, isFromInit: firstData?.isFromInit === true };
     return {
-      job: () => ({ ...jobOf(words.config, store), ...check }),
+      job: () => ({ ...jobOf(words.config, store), hasFirstData: firstData !== null }),
       srvr: () => answerText(srvr, words),
       mntr: () => answerText(mntr, words),
       joinedStores: () => this.#storesOfOthers(),

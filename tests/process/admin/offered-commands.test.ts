@@ -1,8 +1,9 @@
 /* The commands that messages offer are pasted into a shell whose variable names production. */
 import assert from 'node:assert/strict';
-import { existsSync, readFileSync, renameSync, rmSync, writeFileSync } from 'node:fs';
+import { existsSync, mkdirSync, readFileSync, renameSync, rmSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { type TestContext, test } from 'node:test';
+import { declareStore } from '@meerkat/cli';
 import { connect, type ZooKeeper } from '@meerkat/client';
 import { startAdminServer } from '../../support/admin/admin-servers.ts';
 import { withoutDefaultPorts } from '../../support/admin/service-machine.ts';
@@ -90,6 +91,8 @@ test('the trial of a folder is a folder of its own', posix, async (t) => {
   };
   const members = await addressWithPorts(4);
   await succeed(`init --members ${members} --user orders --backup ${join(cwd, 'store')}`);
+  mkdirSync(join(cwd, 'store'));
+  declareStore(join(cwd, 'store'));
   const [real, trial] = [join(cwd, 'cluster'), join(cwd, 'cluster/local')];
   const manifest = readFileSync(join(real, 'ensemble.json'), 'utf8');
   const start = async (folder: string): Promise<[RunningProgram, string]> => {

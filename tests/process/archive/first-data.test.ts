@@ -2,6 +2,7 @@ import assert from 'node:assert/strict';
 import { cpSync, mkdirSync, renameSync, rmSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { test } from 'node:test';
+import { declareStore } from '@meerkat/cli';
 import { backupKeys, writeAndStore } from '../../support/archive/supervised-backup.ts';
 import { runMeerkat, runMeerkatOk } from '../../support/meerkat.ts';
 import { temporaryDirectory } from '../../support/paths.ts';
@@ -31,6 +32,7 @@ test('first data founds an ensemble only when its store shows that it has no bac
   assert.doesNotMatch(first.output, /serves clients/);
   rmSync(store);
   mkdirSync(store);
+  declareStore(store);
   await first.printed(/serves clients/);
   await until('the store has a backup', async () => {
     return (await runMeerkat(['history', 'show', '/zookeeper', '--store', store])).code === 0;
@@ -48,7 +50,7 @@ test('first data founds an ensemble only when its store shows that it has no bac
   }
 });
 
-test('an empty server begins no tree while the folder of its store is missing', async (t) => {
+test('an empty server begins no tree until a command has declared its store new', async (t) => {
   const volume = join(temporaryDirectory('first-data'), 'volume');
   const store = join(volume, 'zk');
   const config = { ...backupKeys(store), 'backup.drillInterval': 'never' };
@@ -59,9 +61,12 @@ test('an empty server begins no tree while the folder of its store is missing', 
     await assert.rejects(server.restart());
     assert.match(server.log.slice(start), reason);
   };
-  const missing = /does not begin a tree.*does not exist. Mount its volume.*create the folder/;
+  const missing =
+    /does not begin a tree.*has no backup store. Mount its volume.*backup init \S+zoo.cfg/;
   await assertRefused(missing);
   mkdirSync(store, { recursive: true });
+  await assertRefused(missing);
+  await runMeerkatOk(['backup', 'init', server.configPath]);
   await server.restart();
   await writeAndStore(server);
   await server.stop();

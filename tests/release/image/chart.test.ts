@@ -62,6 +62,9 @@ condaTest('the values of the backup become keys of zoo.cfg, and prune nothing', 
     'keyFile=/secrets/backup.key',
     'store=/backup/zk',
   ]);
+  const declaration = /name: MEERKAT_NEW_STORE, value: "\/backup\/zk"/;
+  for (const values of [secure, "--set 'config.backup\\.store=/backup/zk'"])
+    assert.match(await output(`helm template ${chart} ${values}`), declaration);
   const own = "--set backup.store=/b,backup.keep=7d,'config.backup\\.drillInterval=never'";
   assert.deepEqual(await keysWith(own), ['drillInterval=never', 'keep=7d', 'store=/b']);
 });

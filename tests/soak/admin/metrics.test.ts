@@ -3,6 +3,7 @@ import { spawnSync } from 'node:child_process';
 import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import type { History } from '@meerkat/api';
+import { declareStore } from '@meerkat/cli';
 import { connect } from '@meerkat/client';
 import { startAdminEnsemble } from '../../support/admin/admin-servers.ts';
 import { request } from '../../support/admin/http.ts';
@@ -22,8 +23,10 @@ const officialSeries = [
 const atAnyTime = (query: string): string => `max_over_time((${query})[5m:1s])`;
 
 peerTest('Prometheus reads the metrics of an ensemble', ['prometheus'], async (t) => {
+  const store = temporaryDirectory('store');
+  declareStore(store);
   const { ensemble, urlOf } = await startAdminEnsemble(t, {
-    config: { snapCount: 500, syncLimit: 600, 'backup.store': temporaryDirectory('store') },
+    config: { snapCount: 500, syncLimit: 600, 'backup.store': store },
   });
   const untilData = await startPrometheus(t, [1, 2, 3].map(urlOf));
   const leader = await ensemble.leader();

@@ -3,6 +3,7 @@ import { mkdirSync, renameSync, writeFileSync } from 'node:fs';
 import { createServer } from 'node:net';
 import { join } from 'node:path';
 import { test } from 'node:test';
+import { declareStore } from '@meerkat/cli';
 import { connectedServer } from '../../support/archive/stored-backup.ts';
 import { backupKeys, untilLine, writeAndStore } from '../../support/archive/supervised-backup.ts';
 import { Ensemble } from '../../support/ensemble.ts';
@@ -19,6 +20,7 @@ function brokenStore() {
   const repair = (): void => {
     renameSync(file, `${file}.former`);
     mkdirSync(store, { recursive: true });
+    declareStore(store);
   };
   return { store, repair };
 }

@@ -14,6 +14,7 @@ import { join } from 'node:path';
 import { test } from 'node:test';
 import type { Cluster } from '@meerkat/api';
 import { readIdentity } from '@meerkat/archive/member-files';
+import { declareStore } from '@meerkat/cli';
 import { connect } from '@meerkat/client';
 import { startAdminEnsemble } from '../../support/admin/admin-servers.ts';
 import { backup } from '../../support/archive/backup-commands.ts';
@@ -225,7 +226,10 @@ test('a folder that the members do not share gets one store, and the others say 
   // The same address leads to another folder for each member.
   const config = { ...backupKeys('/proc/self/cwd/store'), syncLimit: 60 };
   const ensemble = await Ensemble.of(t, { voters, config });
-  for (const { directory } of ensemble.members) mkdirSync(join(directory, 'store'));
+  for (const { directory } of ensemble.members) {
+    mkdirSync(join(directory, 'store'));
+    declareStore(join(directory, 'store'));
+  }
   await ensemble.start();
   const leader = await ensemble.leader();
   await writeAndStore(leader);
@@ -240,6 +244,7 @@ test('the secure ensemble needs no certificate for its encrypted backup', async 
   const keyFile = join(folder, 'key');
   writeFileSync(keyFile, 'ab'.repeat(32));
   mkdirSync(join(folder, 'zk'));
+  declareStore(join(folder, 'zk'));
   const ensemble = new InitEnsemble();
   t.after(() => ensemble.close());
   await ensemble.start(

@@ -1,9 +1,10 @@
-import { readdirSync, readFileSync } from 'node:fs';
+import { existsSync, readdirSync, readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import type { TestContext } from 'node:test';
 import type { Cluster, ClusterBackup } from '@meerkat/api';
 import type { DrillEntry } from '@meerkat/archive';
 import { readStatus } from '@meerkat/archive/member-files';
+import { declareStore } from '@meerkat/cli';
 import { connect } from '@meerkat/client';
 import { adminKeys } from '../admin/admin-servers.ts';
 import { request } from '../admin/http.ts';
@@ -12,8 +13,9 @@ import type { Config, ServerOptions, ServerProcess } from '../server-process.ts'
 import { until } from '../until.ts';
 import { type ConnectedServer, connectedServer, createZnodes } from './stored-backup.ts';
 
-/** The keys for a backup with short rounds. */
+/** The keys for a backup with short rounds. Declares a folder that exists new, as `set-up` does. */
 export function backupKeys(store: string): Config {
+  if (existsSync(store)) declareStore(store);
   return { 'backup.store': store, 'backup.interval': '200ms' };
 }
 

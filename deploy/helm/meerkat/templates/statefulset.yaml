@@ -69,6 +69,9 @@ spec:
           {{- $variables := dict }}
           {{- if not (include "meerkat.plainPort" .) }}{{ $_ := set $variables "MEERKAT_CLIENT_CONFIGURATION" "/conf/client.properties" }}{{ end }}
           {{- with (.Values.backup).keyFile }}{{ $_ := set $variables "MEERKAT_KEY_FILE" . }}{{ end }}
+          {{- /* No pod starts without its volumes, so an empty folder on one of them is a new store. */}}
+          {{- $store := get .Values.config "backup.store" | default (.Values.backup).store | default "" | toString }}
+          {{- if hasPrefix "/" $store }}{{ $_ := set $variables "MEERKAT_NEW_STORE" $store }}{{ end }}
           {{- range .Values.extraEnv }}{{ $_ := unset $variables .name }}{{ end }}
           {{- if or $variables .Values.extraEnv }}
           env:

@@ -1,6 +1,16 @@
-/** Tells the folder of a new backup store from one whose volume is not mounted. */
-import { existsSync, readdirSync, readFileSync, realpathSync, statSync } from 'node:fs';
-import { dirname } from 'node:path';
+/**
+ * Tells the folder of a new backup store from one whose volume is not mounted. Both are empty, so
+ * only a command declares a store new: `set-up`, `backup init`, or the installation of the chart.
+ */
+import {
+  existsSync,
+  readdirSync,
+  readFileSync,
+  realpathSync,
+  statSync,
+  writeFileSync,
+} from 'node:fs';
+import { dirname, join, resolve } from 'node:path';
 import { isInside, realPathOf } from './service.ts';
 
 /** The mounts of a machine, in the format of fstab(5). A table that it lacks is empty. */
@@ -11,38 +21,50 @@ export interface MountTables {
   readonly present: string;
 }
 
-/** A server without a history. */
-export interface NewServer {
-  /**
-   * Whether it has the first data of `meerkat init`, which names a store that no member has used.
-   */
-  readonly isFromInit?: boolean;
-  readonly configFile?: string | undefined;
+/** Records in a folder that it is a new store. Like every object there, the mark can stay. */
+export function declareStore(folder: string): void {
+  writeFileSync(join(folder, markName), '', { flag: 'a', flush: true });
+}
+
+/** Whether `declareStore` or the creation of a repository has made a folder a store. */
+export function isDeclared(folder: string): boolean {
+  return [markName, 'repository.json'].some((name) => existsSync(join(folder, name)));
 }
 
 /**
  * Returns why a folder without a backup may not be the real store; null if it is a new one.
  *
- * A missing folder is new if its parent is a mounted volume, as in a container. So it is in a
- * parent that does not look like a mount point, if the server has read its zoo.cfg from that parent
- * or has the first data of `meerkat init`.
+ * @param chartStore the store that the chart declares, since Kubernetes starts no pod without its
+ *   volumes. The folder may be missing directly in a volume.
  */
 export function doubtOfStore(
   folder: string,
-  { isFromInit = false, configFile }: NewServer,
+  chartStore: string = process.env.MEERKAT_NEW_STORE ?? '',
   tables: () => MountTables = readMountTables,
 ): string | null {
   // The access comes first, because it makes an automounter mount the volume.
-  const exists = statSync(folder, { throwIfNoEntry: false }) !== undefined;
+  const exists = existsSync(folder);
   const { declared, present } = tables();
-  const unmounted = unmountedText(folder, declared);
-  if (exists || unmounted !== null) return unmounted;
-  const parent = dirname(folder);
-  if (!existsSync(parent)) return missingText(folder);
-  const realParent = realpathSync(parent);
-  if (volumesOf(present).includes(realParent)) return null;
-  const hasConfigFile = configFile !== undefined && isInside(realPathOf(configFile), realParent);
-  return (isFromInit || hasConfigFile) && !mayHideVolume(folder) ? null : missingText(folder);
+  const isOfChart =
+    chartStore !== '' &&
+    resolve(chartStore) === folder &&
+    (exists || volumesOf(present).includes(realPathOf(dirname(folder))));
+  const isNew = isOfChart || isDeclared(folder);
+  return unmountedText(folder, declared) ?? (isNew ? null : undeclaredText(folder));
+}
+
+/**
+ * Returns why `set-up` must not declare a folder that it has not created; null if it may. In the
+ * root file system, such a folder may be a mount point.
+ */
+export function doubtOfDeclaration(
+  folder: string,
+  tables: () => MountTables = readMountTables,
+): string | null {
+  const path = realPathOf(folder);
+  const { declared, present } = tables();
+  const isOnVolume = volumesOf(present).some((volume) => isInside(path, volume));
+  return unmountedText(folder, declared) ?? (isOnVolume ? null : undeclaredText(folder));
 }
 
 /**
@@ -58,6 +80,12 @@ export function doubtOfCreation(
   const isOnVolume = volumesOf(present).some((volume) => isInside(parent, volume));
   const isNew = isOnVolume || !mayHideVolume(folder);
   return unmountedText(folder, declared) ?? (isNew ? null : missingText(folder));
+}
+
+const markName = '.new-store';
+
+function undeclaredText(folder: string): string {
+  return `${folder} has no backup store. Mount its volume. Only if the ensemble is new, run \`meerkat backup init <zoo.cfg>\` on one member`;
 }
 
 function missingText(folder: string): string {

@@ -49,8 +49,6 @@ export interface ArchiverJob extends BackupConfig {
   readonly ensemble: LineEnsemble;
   /** Whether the server has to know if the store has a backup, or else why that is unknown. */
   readonly hasFirstData?: boolean;
-  /** Whether that server has the first data of `meerkat init`. Otherwise it is empty. */
-  readonly isFromInit?: boolean;
 }
 
 /** A store to which a member may write. */

@@ -36,8 +36,6 @@ export class FirstData {
    * `StorageError` if it must not.
    */
   readonly checked: Promise<Veto | null>;
-  /** Whether the server has the first data of `meerkat init`. Otherwise it is empty. */
-  readonly isFromInit: boolean;
   readonly #parts: FirstDataParts;
   readonly #store: string;
   #onChecked: ((refusal: StorageError | null) => void) | null = null;
@@ -55,14 +53,13 @@ export class FirstData {
       files.every((name) => name === 'log.1' || name === 'snapshot.0') &&
       !has('backup.id');
     if (store === null || has('initialize') || (files.length > 0 && !isFirstData)) return null;
-    const firstData = new FirstData(parts, store, isFirstData);
+    const firstData = new FirstData(parts, store);
     const onTimer = () => firstData.#onChecked && firstData.onAnswer(noAnswer);
     parts.clock.startTimer(serverLimits.storeCheckMs, { onTimer }, 0);
     return firstData;
   }
 
-  private constructor(parts: FirstDataParts, store: string, isFromInit: boolean) {
-    this.isFromInit = isFromInit;
+  private constructor(parts: FirstDataParts, store: string) {
     this.#parts = parts;
     this.#store = store;
     this.checked = new Promise((resolve, reject) => {

@@ -78,7 +78,8 @@ class SupervisedBackup {
     for (let pauseMs = 0; ;) {
       const dueMs = performance.now() + intervalMs;
       try {
-        this.#report((await this.#runRound()).problem);
+        const { state, problem } = await this.#runRound();
+        this.#report(problem, state === 'archiving' || state === 'standby');
         await indexer.step();
         pauseMs = 0;
       } catch (error) {
@@ -165,14 +166,14 @@ class SupervisedBackup {
   }
 
   /** Logs a change, and repeats a problem that lasts. */
-  #report(problem: string | null): void {
+  #report(problem: string | null, backsUp = false): void {
     const timeMs = performance.now();
     const logged = this.#logged;
     const isDue = problem !== null && timeMs - (logged?.timeMs ?? 0) >= archiverLimits.reminderMs;
     if (logged?.problem === problem && !isDue) return;
     this.#logged = { problem, timeMs };
     if (problem === null) this.#log('info', `backing up to ${this.#job.store}`);
-    else this.#log('warn', `this member does not back up: ${problem}`);
+    else this.#log('warn', backsUp ? problem : `this member does not back up: ${problem}`);
   }
 
   #log(level: 'info' | 'warn', text: string): void {
@@ -200,11 +201,12 @@ async function watchStore(job: ArchiverJob, server: ServerChannel): Promise<void
 
 /** Returns the reason if it cannot tell. */
 async function hasBackup(job: ArchiverJob): Promise<boolean | string> {
-  const { keyFile, isFromInit = false, place, dataDir } = job;
+  const { keyFile, place: member } = job;
   const store = await openStore(job.store);
   if (!(await hasRepository(store))) {
-    const server = { isFromInit, configFile: place === resolve(dataDir) ? undefined : place };
-    return isBucket(store.address) ? false : (doubtOfStore(store.address, server) ?? false);
+    // A bucket cannot be unmounted.
+    const doubt = isBucket(store.address) ? null : doubtOfStore(store.address);
+    return doubt === null ? false : completeCommands(doubt, { member });
   }
   for (const line of await (await Repository.open(store, openCodec(keyFile))).lines()) {
     if (await line.hasBegun()) return true;

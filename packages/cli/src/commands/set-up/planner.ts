@@ -1,11 +1,13 @@
 /** Decides all that a set-up does, and makes all its checks, before it changes anything. */
 
 import { once } from 'node:events';
+import { existsSync } from 'node:fs';
 import { createServer } from 'node:net';
-import { join } from 'node:path';
+import { isAbsolute, join } from 'node:path';
 import { isVoter, votersOf } from '@meerkat/engine';
 import { errorText } from '@meerkat/protocol';
 import type { ChangeOptions } from '../../base/change.ts';
+import { completeCommands } from '../../base/command-line.ts';
 import { memberChangeLimits } from '../../base/limits.ts';
 import { printNote } from '../../base/run-operation.ts';
 import type { EnsembleRecord } from '../../folder/ensemble-record.ts';
@@ -15,6 +17,7 @@ import { useVariables } from '../../machine/as-service.ts';
 import { findLeader, findOwnServer, findRunningVoters } from '../../machine/running-members.ts';
 import { isActive, systemctl } from '../../machine/service.ts';
 import { asUser } from '../../machine/service-user.ts';
+import { declareStore, doubtOfDeclaration, isDeclared } from '../../machine/store-folder.ts';
 import { home, type Service } from '../../machine/unit-properties.ts';
 import { noFullBackupError } from '../../past/open-repository.ts';
 import { restoreLatest } from '../../past/restore/restore-latest.ts';
@@ -57,6 +60,8 @@ interface Outlook {
   readonly needsRecord: boolean;
   /** The backup to restore. */
   readonly backup: StoredBackup | null;
+  /** The folder to declare a new store, so that the member may begin an ensemble. */
+  readonly newStore: string | null;
 }
 
 const zooCfg = join(home, 'zoo.cfg');
@@ -181,6 +186,9 @@ export class Planner {
     const installation = this.#installation;
     const { id } = this.#directory;
     const { start, wait } = this.#options;
+    const { newStore } = outlook;
+    if (newStore !== null)
+      yield this.#userStep(`Declare ${newStore} a new store.`, async () => declareStore(newStore));
     if (backup !== null) {
       const restore = async (): Promise<void> => {
         if (backup.members) await installation.takeRestoredMembers(backup.members);
@@ -279,11 +287,13 @@ export class Planner {
     const mustServe = this.#needsPermit || (hasLeader && !awaitsAddition);
     const backup = this.#options.restore ? await this.#backupToRestore() : null;
     const getsData = installation.present.hasJoined || hasLeader || backup !== null;
-    const obstacle = getsData ? null : await this.#obstacleOfBootstrap();
+    const { obstacle, newStore } = getsData
+      ? { obstacle: null, newStore: null }
+      : await this.#planBootstrap();
     const recorded = running?.settings ? formatRevision(running.settings) : '';
     const needsRecord =
       running?.membership === 'listed' && recorded !== formatRevision(installation.record);
-    return { mustServe, awaitsAddition, backup, obstacle, needsRecord };
+    return { mustServe, awaitsAddition, backup, obstacle, needsRecord, newStore };
   }
 
   /** The members refuse the tools of a machine that was removed or replaced. */
@@ -328,6 +338,18 @@ export class Planner {
     if (backup.members) this.#installation.compareRestoredMembers(backup.members);
     if (backup.settings) this.#installation.compareRestored(backup.settings, this.#options);
     return backup;
+  }
+
+  async #planBootstrap(): Promise<Pick<Outlook, 'obstacle' | 'newStore'>> {
+    const { store } = this.#installation;
+    const obstacle = await this.#obstacleOfBootstrap();
+    if (obstacle !== null || store === null || !isAbsolute(store) || isDeclared(store))
+      return { obstacle, newStore: null };
+    // `Machine` has checked the place of a folder that is yet to be created.
+    const doubt = existsSync(store) ? doubtOfDeclaration(store) : null;
+    if (doubt === null) return { obstacle: null, newStore: store };
+    const text = `it has no data, and cannot tell whether its store has a backup. ${doubt}`;
+    return { obstacle: completeCommands(text, { member: zooCfg }), newStore: null };
   }
 
   /**

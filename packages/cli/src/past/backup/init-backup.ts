@@ -265,6 +265,8 @@ async function createRepository(
     onlyFrom: onlyFrom?.toString() ?? null,
   });
   await beginLine(repository, member, 'init');
+  // A new standalone server has no data directory yet.
+  mkdirSync(member.dataDir, { recursive: true, mode: 0o700 });
   writeIdentity(member.dataDir, { ...settings, storeId: repository.settings.id });
   return repository;
 }
