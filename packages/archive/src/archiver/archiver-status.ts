@@ -11,7 +11,7 @@ export interface ArchiverStatus {
    * | `spooling` | the store is down |
    */
   readonly state: 'archiving' | 'standby' | 'waiting' | 'spooling';
-  /** The reason for `waiting` or `spooling`. */
+  /** The reason for `waiting` or `spooling`, or that the member's line is not the latest state. */
   readonly problem: string | null;
   readonly updatedMs: number;
   /** The end of the backup; null while it is unknown. */

@@ -1,13 +1,15 @@
 import { type Clock, DiskError } from '@meerkat/engine';
 import { asZxid, counterOf, epochOf, formatZxid } from '@meerkat/protocol';
 import { ArchiveError } from '../base/archive-error.ts';
+import { backupLimits } from '../base/limits.ts';
 import { beginPhase } from '../base/phases.ts';
 import type { Chain } from '../store/chain.ts';
 import type { Line } from '../store/line.ts';
 import type { Stage } from '../store/line-source.ts';
+import { highestKeyZxid } from '../store/lost-end.ts';
 import type { Repository } from '../store/repository.ts';
 import type { LogPosition } from '../store/segment.ts';
-import { StoreError } from '../store/store-errors.ts';
+import { DamagedObjectError, StoreError } from '../store/store-errors.ts';
 import type { ArchiverStatus } from './archiver-status.ts';
 import { AuthorCollector } from './author-collector.ts';
 import { HistoryGuard } from './history-guard.ts';
@@ -20,6 +22,7 @@ import {
 } from './member.ts';
 import { type LogEnd, MemberLog } from './member-log.ts';
 import { storeSnapshot } from './member-snapshot.ts';
+import { findOwnLine, type LaterLines, linesAfter, rivalText } from './own-line.ts';
 import type { LinePosition, Spool } from './spool.ts';
 
 /**
@@ -33,6 +36,10 @@ export class Archiver {
   readonly #ports: ArchiverPorts;
   readonly #log: MemberLog;
   #target: Target | null = null;
+  /** Why the member could not be asked for the choice of its line; null if that is certain. */
+  #doubtOfLine: string | null = null;
+  /** Null while the line of the target is the newest one. */
+  #later: LaterLines | null = null;
   #stored: LinePosition | null = null;
   /** `ArchiverPorts.lastStatus`, until the store has answered. */
   #inherited: ArchiverStatus | null;
@@ -40,6 +47,8 @@ export class Archiver {
   #quietRounds = 0;
   /** Those of them in which the member's logs have not continued the chain. */
   #gapRounds = 0;
+  /** The last rounds in a row that a damaged object has ended. */
+  #damagedRounds = 0;
   /** A zxid that the member had at some time, and that the backup has not reached yet. */
   #awaited: { readonly zxid: number; readonly timeMs: number } | null = null;
   #completeMs: number | null = null;
@@ -61,12 +70,19 @@ export class Archiver {
    * @throws ForkError; all other failures are in the status
    */
   async runRound(): Promise<ArchiverStatus> {
+    const damagedRounds = this.#damagedRounds;
+    this.#damagedRounds = 0;
     try {
       const state = await this.#archive();
       if (this.#stored !== null) await this.#target?.authors.collect(this.#stored.zxid);
-      return this.#status(state, null);
+      return this.#status(state, this.#rivalProblem());
     } catch (error) {
       const problem = problemOf(error);
+      if (error instanceof DamagedObjectError) {
+        this.#damagedRounds = damagedRounds + 1;
+        // An object also looks damaged for one round if a prune removes it.
+        if (damagedRounds >= patienceRounds.gap) await this.#passDamage().catch(problemOf);
+      }
       if (!(error instanceof StoreError)) return this.#status('waiting', problem);
       const spoolProblem = await this.#fillSpool().catch(problemOf);
       return this.#status('spooling', spoolProblem ? `${problem} ${spoolProblem}` : problem);
@@ -88,8 +104,12 @@ export class Archiver {
     if ((await this.#catchUp(target)) === 'gap') await this.#beginRange(target);
     const newestZxid = (await target.line.fullBackups()).at(-1)?.zxid ?? -1;
     await storeSnapshot(member, target.line, newestZxid + 1, clock.wallMs());
-    if ((await this.#catchUp(target)) === 'gap') throw this.#gapError();
+    const end = await this.#catchUp(target);
+    if (end === 'gap') throw this.#gapError();
     await target.authors.collect(this.#stored?.zxid ?? 0);
+    if (end === 'complete' && (await this.#passUnusedRestores(target))) return this.archiveNow();
+    const problem = this.#rivalProblem();
+    if (problem !== null) throw new ArchiveError(problem);
     return target.line;
   }
 
@@ -114,7 +134,49 @@ export class Archiver {
     this.#gapRounds = 0;
     if (end === 'unwritten') this.#requireGrowingLogs();
     await this.#coverElection(line);
+    if (end === 'complete') await this.#passUnusedRestores(target);
     return 'archiving';
+  }
+
+  /**
+   * Begins a line behind restores that no member has served, since restores, drills and prunes take
+   * the newest line for the ensemble's. Call it when the member has all of its own line.
+   *
+   * @returns whether there were such restores
+   */
+  async #passUnusedRestores(target: Target): Promise<boolean> {
+    if (this.#later === null || this.#later.served !== null) return false;
+    await this.#offerLine(this.#later, target.line, await this.#ask(target));
+    return true;
+  }
+
+  /**
+   * Begins a line behind one that cannot be continued, if the member has the id of that line, and
+   * is not behind its keys. The restore tests go on reporting the damage.
+   */
+  async #passDamage(): Promise<void> {
+    const target = this.#target;
+    if (target === null || !this.#mayAppend) return;
+    const { line, guard } = target;
+    const ageMs = Math.abs(this.#ports.clock.wallMs() - line.origin.createdMs);
+    if (line.origin.reason === 'fork' && ageMs < backupLimits.damagePauseMs) return;
+    const progress = await this.#ask(target);
+    if (!guard.requireKnownId(progress) || progress.zxid < (await highestKeyZxid(line))) return;
+    const later = await linesAfter(await this.#ports.openRepository(), line);
+    if (later.served === null) await this.#offerLine(later, line, progress);
+  }
+
+  /** The next round gives the line its full backup, also if another archiver has begun it. */
+  async #offerLine(later: LaterLines, own: Line, { history }: MemberProgress): Promise<void> {
+    const createdMs = this.#ports.clock.wallMs();
+    const origin = { ...own.origin, reason: 'fork', name: null, createdMs } as const;
+    const line = await later.repository.offerLine(later.nextNumber, origin);
+    if (history?.id) await line?.recordHistoryId(history.id);
+  }
+
+  #rivalProblem(): string | null {
+    const served = this.#later?.served;
+    return served && this.#target ? rivalText(this.#target.line, served) : null;
   }
 
   /** Stores the first snapshot after an unverified election, so that restores need not cross it. */
@@ -134,12 +196,16 @@ export class Archiver {
     this.#unwrittenAfter = zxid;
   }
 
-  /** Moves to the newest line and range. */
+  /** Moves to the member's line, and to the newest range of that. */
   async #refresh(): Promise<Target> {
     const { member, stage } = this.#ports;
     const repository = await this.#ports.openRepository();
-    const line = await repository.currentLine(this.#target?.line.number);
-    if (line !== null) {
+    const knownNumber = this.#doubtOfLine === null ? this.#target?.line.number : 0;
+    const newest = await repository.currentLine(knownNumber);
+    const line = newest && (await this.#chooseLine(repository, newest));
+    const isNewest = line === null || line.number === newest?.number;
+    this.#later = isNewest ? null : await linesAfter(repository, line);
+    if (line !== null && line.number !== this.#target?.line.number) {
       const guard = new HistoryGuard(member, this.#log, { repository, line, stage });
       this.#target = { line, chain: null, guard, authors: new AuthorCollector(member, line) };
       this.#stored = null;
@@ -151,10 +217,23 @@ export class Archiver {
         'The store has no timeline. Begin one with `meerkat backup init <zoo.cfg> --new-timeline`.',
       );
     }
+    this.#mayAppend = (repository.settings.onlyFrom ?? member.id) === member.id;
     await moveToNewestChain(target);
     this.#quietRounds++;
-    this.#mayAppend = (repository.settings.onlyFrom ?? member.id) === member.id;
     return target;
+  }
+
+  /** The spool of a member that is down is still stored, so a line is needed without an answer. */
+  async #chooseLine(repository: Repository, newest: Line): Promise<Line> {
+    const { member } = this.#ports;
+    const progress = newest.number === 1 ? null : await member.ask().catch(problemOf);
+    if (typeof progress === 'string') {
+      this.#doubtOfLine = progress;
+      return this.#target?.line ?? newest;
+    }
+    const line = progress && (await findOwnLine(member, progress, repository, newest));
+    this.#doubtOfLine = null;
+    return line ?? newest;
   }
 
   /** Extends the chain until it has the zxid that the member has now. */
@@ -219,6 +298,8 @@ export class Archiver {
    * The files of a member that does not serve may be about to be replaced, so it is asked first.
    */
   async #ask({ guard }: Target): Promise<MemberProgress> {
+    // The member may have begun to serve since, and would be refused by a line that is not its own.
+    if (this.#doubtOfLine !== null) throw new ArchiveError(this.#doubtOfLine);
     const timeMs = this.#ports.clock.wallMs();
     const progress = await this.#ports.member.ask();
     await guard.requireSameId(progress);

@@ -90,20 +90,31 @@ export function compareIds(
 export async function refuseUnrestored(
   member: ArchivedMember,
   { id }: MemberHistory,
-  { repository, line }: StoredHistory,
+  stored: StoredHistory,
 ): Promise<void> {
-  if (id === null || line.origin.reason !== 'restore') return;
+  const earlier = await unrestoredLineOf(member, id, stored);
+  if (earlier === null) return;
+  throw new ForkError(
+    `This member was not restored: it has the history of ${earlier.address}, but the backup ` +
+      `continues from the restore ${stored.line.origin.name}. Restore it, or let it join the restored members.`,
+  );
+}
+
+/** Returns the earlier line with the id of a member that has missed a restore; otherwise null. */
+export async function unrestoredLineOf(
+  member: ArchivedMember,
+  id: string | null,
+  { repository, line }: StoredHistory,
+): Promise<Line | null> {
+  if (id === null || line.origin.reason !== 'restore') return null;
   // The restore of an earlier release leaves the id as it is, but its epoch shows it.
   const newest = listSnapshots(member.disk, member.folders.snapshots).at(-1)?.zxid ?? 0;
-  if (newest >= ((await line.ranges())[0]?.fromZxid ?? Number.POSITIVE_INFINITY)) return;
+  if (newest >= ((await line.ranges())[0]?.fromZxid ?? Number.POSITIVE_INFINITY)) return null;
   for (const earlier of await repository.lines()) {
-    if (earlier.number >= line.number) return;
-    if ((await earlier.historyId().catch(returnDamage)) !== id) continue;
-    throw new ForkError(
-      `This member was not restored: it has the history of ${earlier.address}, but the backup ` +
-        `continues from the restore ${line.origin.name}. Restore it, or let it join the restored members.`,
-    );
+    if (earlier.number >= line.number) break;
+    if ((await earlier.historyId().catch(returnDamage)) === id) return earlier;
   }
+  return null;
 }
 
 /**

@@ -79,6 +79,11 @@ export const backupLimits = {
   drillEntriesKept: 100,
   /** A store of up to this age at the first drill of a server gets the default period. */
   newStoreMs: 86_400_000,
+  /**
+   * The age from which archivers leave a damaged line that was begun as a remedy. Each line costs a
+   * full backup, so a store that damages all objects must not get one in every minute.
+   */
+  damagePauseMs: 86_400_000,
   /** Time between an archiver's checks for the call of a restore, unless its interval is less. */
   callCheckMsMax: 5000,
   /** A restore waits for two such checks, and for this time. */

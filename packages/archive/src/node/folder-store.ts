@@ -104,7 +104,9 @@ export class FolderStore implements ObjectStore {
       if (!name.startsWith(temporaryPrefix)) continue;
       const path = join(this.address, name);
       const { mtimeMs = Infinity } = (await this.#files.stat(path).catch(nullOn('ENOENT'))) ?? {};
-      if (Date.now() - mtimeMs > storeLimits.temporaryFileAgeMsMax) await this.#files.remove(path);
+      if (Date.now() - mtimeMs <= storeLimits.temporaryFileAgeMsMax) continue;
+      // A folder may forbid deletions, and a leftover only takes space.
+      await this.#files.remove(path).catch(() => {});
     }
     this.#hasRemovedLeftovers = true;
   }

@@ -35,7 +35,9 @@ export function isNotImplemented(error: unknown): boolean {
 /** Explains the failure of a request. */
 export function s3Error(action: string, error: unknown): StoreError {
   if (!(error instanceof CredentialsError)) {
-    return new StoreError(action, reasonOf(error), adviceFor(error));
+    const failure = new StoreError(action, reasonOf(error), adviceFor(error));
+    failure.isForbidden = answerOf(error).status === 403;
+    return failure;
   }
   return new StoreError(
     action,

@@ -54,11 +54,17 @@ export class S3Store implements ObjectStore {
   }
 
   async putIfAbsent(key: string, content: Chunks): Promise<boolean> {
+    const { mayOverwrite } = this.#uploader;
+    // Such a service would replace the object, or refuse an account that may not delete.
+    if (mayOverwrite && (await this.#has(key))) return false;
     try {
       return await this.#uploader.upload(this.#object(key), content);
     } catch (cause) {
-      // Some services have forgotten an upload when the request that has completed it is repeated.
-      if (answerOf(cause).code === 'NoSuchUpload' && (await this.#has(key))) return false;
+      // The SDK repeats a request whose answer was lost. Some services have forgotten the upload
+      // by then, and some refuse to replace its result.
+      const { code, status } = answerOf(cause);
+      const mayBeRepeated = code === 'NoSuchUpload' || (mayOverwrite && status === 403);
+      if (mayBeRepeated && (await this.#has(key))) return false;
       throw s3Error(`write ${this.address}/${key}`, cause);
     }
   }

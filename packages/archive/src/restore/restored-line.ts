@@ -55,10 +55,28 @@ export class RestoredLine {
 
   /** Returns the first member that has offered to begin the restore that follows a line. */
   static async claim(line: Line, serverId: number): Promise<number> {
-    const key = `${line.prefix}restore/next.json`;
-    await line.objects.putDocument(key, { serverId });
-    return (await line.objects.document<{ serverId: number }>(key, { serverId: field.natural }))
-      .serverId;
+    await line.objects.putDocument(claimKey(line), { serverId });
+    return claimant(line);
+  }
+
+  /**
+   * Like `claim`, for a store in which simultaneous puts replace each other. Each member notes when
+   * its offer begins and ends. A later offer finds the key, so the claim is final when all offers
+   * have ended. Until then, the result is another member whose offer is open.
+   */
+  static async claimWithoutConditions(line: Line, serverId: number): Promise<number> {
+    const { objects, prefix } = line;
+    const folder = `${prefix}restore/offers/`;
+    for (const key of [`${folder}${serverId}.begun.json`, claimKey(line)])
+      await objects.putDocument(key, { serverId });
+    await objects.putDocument(`${folder}${serverId}.ended.json`, { serverId });
+    const open = new Set<number>();
+    for await (const key of objects.store.list(folder)) {
+      const id = Number.parseInt(key.slice(folder.length), 10);
+      if (key.endsWith('.begun.json')) open.add(id);
+      else open.delete(id);
+    }
+    return [...open][0] ?? claimant(line);
   }
 
   /** Returns null unless a restore has begun the line. */
@@ -113,4 +131,13 @@ const factsShape: Shape<RestoreFacts> = {
 
 function factsKey({ prefix }: Line): string {
   return `${prefix}restore/facts.json`;
+}
+
+function claimKey({ prefix }: Line): string {
+  return `${prefix}restore/next.json`;
+}
+
+async function claimant(line: Line): Promise<number> {
+  const shape = { serverId: field.natural };
+  return (await line.objects.document<{ serverId: number }>(claimKey(line), shape)).serverId;
 }

@@ -1,5 +1,5 @@
 /** Finds the history that a store still shows after it has lost the objects to restore it. */
-import { epochOf, formatZxid, shellWord } from '@meerkat/protocol';
+import { asZxid, epochOf, formatZxid, shellWord, type Zxid } from '@meerkat/protocol';
 import { ArchiveError } from '../base/archive-error.ts';
 import { leadingNumber, numberName, zxidOfKey } from './layout.ts';
 import type { Line } from './line.ts';
@@ -42,12 +42,16 @@ export async function requireEnd(line: Line): Promise<void> {
 
 /** Returns the highest epoch in the name and the keys of a line, whether it is usable or not. */
 export async function shownEpoch(line: Line): Promise<number> {
-  let epoch = Number(/^r(\d+)$/.exec(line.origin.name ?? '')?.[1] ?? 0);
-  for await (const key of line.objects.store.list(line.prefix)) {
-    const zxid = zxidOfKey(key);
-    if (zxid !== null) epoch = Math.max(epoch, epochOf(zxid));
-  }
-  return epoch;
+  const named = Number(/^r(\d+)$/.exec(line.origin.name ?? '')?.[1] ?? 0);
+  return Math.max(named, epochOf(await highestKeyZxid(line)));
+}
+
+/** Returns the highest zxid in the keys of a line, without reading an object. */
+export async function highestKeyZxid(line: Line): Promise<Zxid> {
+  let zxid = 0;
+  for await (const key of line.objects.store.list(line.prefix))
+    zxid = Math.max(zxid, zxidOfKey(key) ?? 0);
+  return asZxid(zxid);
 }
 
 /** Notes about authors and the results of drills show how far the logs of a line once went. */

@@ -16,7 +16,8 @@ export interface ObjectStore {
   /** Removes an object if it exists. */
   remove(key: string): Promise<void>;
   /**
-   * Lets `putIfAbsent` overwrite if the service refuses conditions. Safe with only one archiver.
+   * Lets `putIfAbsent` work on a service without conditions: it looks for the key, and then writes.
+   * Of two puts of one key at the same moment, both may succeed.
    */
   allowOverwriting?(): void;
 }

@@ -29,12 +29,17 @@ export const drilledBackupsMin = 2;
 export async function planPrune(repository: Repository, sinceMs: number): Promise<PrunePlan> {
   const lines = await repository.lines();
   const usable: { line: Line; backup: FullBackup }[] = [];
+  // The members on both sides of a restore may serve, and each side continues its own line.
+  const restoreNumber = lines.findLast(({ origin }) => origin.reason === 'restore')?.number ?? 0;
+  const recent = new Set<Line>();
   for (const line of lines) {
     // The remedy for damage is a new line, and the old one has to expire.
     const ranges = await (line === lines.at(-1)
       ? line.ranges()
       : line.ranges().catch(returnDamage));
     if (ranges instanceof Error) continue;
+    const endMs = ranges.at(-1)?.throughTimeMs ?? -Infinity;
+    if (line.number <= restoreNumber && endMs > sinceMs) recent.add(line);
     for (const { fullBackups } of ranges) {
       usable.push(...fullBackups.map((backup) => ({ line, backup })));
     }
@@ -46,7 +51,9 @@ export async function planPrune(repository: Repository, sinceMs: number): Promis
   if (oldest === undefined) return { oldest: null, steps: [] };
   const keys: string[] = [];
   const coversPeriod = oldest.backup.createdMs <= sinceMs;
-  const oldLines = lines.filter(({ number }) => coversPeriod && number < oldest.line.number);
+  const oldLines = lines.filter(
+    (line) => coversPeriod && line.number < oldest.line.number && !recent.has(line),
+  );
   for (const { prefix } of oldLines) {
     for await (const key of repository.objects.store.list(prefix)) keys.push(key);
   }

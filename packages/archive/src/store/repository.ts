@@ -23,9 +23,8 @@ export class Repository {
   }
 
   /** Whether a store has a repository. */
-  static async exists(store: ObjectStore): Promise<boolean> {
-    for await (const key of store.list(repositoryKey)) return key === repositoryKey;
-    return false;
+  static exists(store: ObjectStore): Promise<boolean> {
+    return hasKey(store, repositoryKey);
   }
 
   /**
@@ -75,6 +74,26 @@ export class Repository {
     return new Repository(new CheckedStore(store, codec), settings);
   }
 
+  /**
+   * Tests a bucket again, since the store may have been copied from another service. A bucket
+   * that refuses the put has replaced nothing.
+   *
+   * @throws ArchiveError when several archivers could replace each other's objects
+   */
+  async refuseOverwriting(): Promise<void> {
+    const { store } = this.objects;
+    if (this.settings.onlyFrom !== null || store.allowOverwriting === undefined) return;
+    const put = () =>
+      store.putIfAbsent('probe', []).catch((error: unknown) => {
+        if (error instanceof StoreError && error.isForbidden) return false;
+        throw error;
+      });
+    if (!((await put()) && (await put()))) return;
+    throw new ArchiveError(
+      `${overwritesText(store)} Keep this store for restores, and create another one with ${onlyFromCommand}.`,
+    );
+  }
+
   /** Returns the lines after a number, oldest first. */
   async lines(afterNumber = 0): Promise<Line[]> {
     const lines: Line[] = [];
@@ -103,17 +122,18 @@ export class Repository {
    */
   async beginLine(origin: LineOrigin): Promise<Line> {
     const number = ((await this.#lineNumbers(0)).at(-1) ?? 0) + 1;
-    if (await this.objects.putDocument(originKey(number), origin))
-      return this.#line(number, origin);
+    const line = await this.offerLine(number, origin);
+    if (line !== null) return line;
     throw new ArchiveError(
       `Another command has just begun timeline ${number} of ${this.objects.store.address}. ` +
         'Look at `meerkat backup list --store <store>` before you try again.',
     );
   }
 
-  /** Begins the line of a new repository, unless another member has just done so. */
-  async beginFirstLine(origin: LineOrigin): Promise<void> {
-    await this.objects.putDocument(originKey(1), origin);
+  /** Begins the line with a number. Returns null if another member has just done so. */
+  async offerLine(number: number, origin: LineOrigin): Promise<Line | null> {
+    const isStored = await this.objects.putDocument(originKey(number), origin);
+    return isStored ? this.#line(number, origin) : null;
   }
 
   #line(number: number, origin: LineOrigin): Line {
@@ -143,12 +163,29 @@ function unencrypted(store: ObjectStore, codec: Codec): CheckedStore {
 
 /** The empty probe stays, since an archiver may lack the right to remove it. */
 async function requireConditionalPuts(store: ObjectStore): Promise<void> {
-  await store.putIfAbsent('probe', []);
-  if (!(await store.putIfAbsent('probe', []))) return;
-  throw new ArchiveError(
-    `${store.address} overwrites objects in spite of If-None-Match, so two archivers could damage the backup. ` +
-      'Create the store on the only member that archives, with `meerkat backup init <zoo.cfg> --only-from <server id>`.',
-  );
+  const advice = `Create the store on the only member that archives, with ${onlyFromCommand}.`;
+  const put = () =>
+    store.putIfAbsent('probe', []).catch(async (error: unknown) => {
+      const isForbidden = error instanceof StoreError && error.isForbidden;
+      if (!isForbidden || !(await hasKey(store, 'probe'))) throw error;
+      throw new ArchiveError(
+        `${error.message} If the account may create objects, the service ignores If-None-Match. ${advice}`,
+      );
+    });
+  await put();
+  if (!(await put())) return;
+  throw new ArchiveError(`${overwritesText(store)} ${advice}`);
+}
+
+const onlyFromCommand = '`meerkat backup init <zoo.cfg> --only-from <server id>`';
+
+function overwritesText({ address }: ObjectStore): string {
+  return `${address} overwrites objects in spite of If-None-Match, so two archivers could damage the backup.`;
+}
+
+async function hasKey(store: ObjectStore, key: string): Promise<boolean> {
+  for await (const first of store.list(key)) return first === key;
+  return false;
 }
 
 function requireKey(address: string, { keyCheck }: RepositorySettings, { cipher }: Codec): void {

@@ -5,6 +5,8 @@ import { ArchiveError, DamagedFileError } from '../base/archive-error.ts';
 export class StoreError extends ArchiveError {
   /** Whether the system has not found a file or folder. */
   readonly isMissing: boolean;
+  /** Whether a bucket has refused the account. */
+  isForbidden = false;
 
   /** @param action a verb and its object, as in `read /backup/repository.json` */
   constructor(action: string, cause: unknown, advice: string = adviceFor(cause)) {

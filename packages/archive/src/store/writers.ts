@@ -1,20 +1,29 @@
 /** Records the data directories from which a store is written, so that a restore knows a copy. */
+
 import { utf8 } from '@meerkat/protocol';
+import { ArchiveError } from '../base/archive-error.ts';
 import type { CheckedStore } from './checked-store.ts';
 import { type Writer, writerShape } from './documents.ts';
 import { returnDamage } from './store-errors.ts';
 
-/** Adds a data directory, unless the store has it with the same `callCheckMs`. */
+/**
+ * Adds a data directory, unless the store has it with the same `callCheckMs`. Returns false if that
+ * fails: the record serves only restores, and must not stop a backup.
+ */
 export async function recordWriter(
   objects: CheckedStore,
   { host, path }: Pick<Writer, 'host' | 'path'>,
   callCheckMs?: number,
-): Promise<void> {
+): Promise<boolean> {
   const writer: Writer = { format: 1, host, path, ...(callCheckMs && { callCheckMs }) };
-  await objects.putDocument(
-    `${folder}${objects.sha256(utf8(JSON.stringify(writer)))}.json`,
-    writer,
-  );
+  const key = `${folder}${objects.sha256(utf8(JSON.stringify(writer)))}.json`;
+  try {
+    await objects.putDocument(key, writer);
+    return true;
+  } catch (error) {
+    if (error instanceof ArchiveError) return false;
+    throw error;
+  }
 }
 
 /** Returns the data directories; null for each whose record is damaged. */

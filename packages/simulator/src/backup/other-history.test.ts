@@ -67,7 +67,7 @@ test('a member that an earlier release has restored continues that line with its
   assert.deepEqual(await boundsOf(newLine), [[zxid, next]]);
 });
 
-test('only restored members continue the line of a restore, and only that line', async () => {
+test('only restored members join and continue the line of a restore', async () => {
   const { repository, line, archiverOf } = await scriptedBackup();
   await archiverOf(memberWith(idOf('old')).log(1)).runRound();
   const [zxid, next] = [makeZxid(100, 0), makeZxid(101, 1)];
@@ -79,7 +79,10 @@ test('only restored members continue the line of a restore, and only that line',
   const snapshot = restored.files.get('snapshot.6400000000') ?? assert.fail();
   await newLine.beginRange(1, await newLine.addFullBackup(facts, [snapshot]));
   const unrestored = memberWith(idOf('old')).log(1, next);
-  await assert.rejects(archiverOf(unrestored).runRound(), /was not restored.*r100/);
+  await assert.rejects(
+    requireJoinable(unrestored, idOf('old'), { repository, line: newLine }),
+    /was not restored.*r100/,
+  );
   restored.history = { id: 'new', formerId: 'old' };
   await archiverOf(restored).archiveNow();
   assert.deepEqual([await newLine.historyId(), await boundsOf(newLine)], ['new', [[zxid, next]]]);

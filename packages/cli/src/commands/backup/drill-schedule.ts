@@ -57,6 +57,9 @@ export class DrillSchedule {
     const repository = await this.#ports.openRepository();
     const line = (await repository.currentLine())?.number;
     if (line === undefined || (repository.settings.onlyFrom ?? member.id) !== member.id) return;
+    // A line that has just begun has no full backup yet, and its drill would fail.
+    const { storedLine = line } = readStatus(this.#job.dataDir) ?? {};
+    if (storedLine !== line) return;
     const { keepMs, isKeepSet } = this.#job;
     const byDefault = await allowsDefaultPrune(repository, isKeepSet ? null : keepMs, Date.now());
     const journal = new DrillJournal(repository.objects);

@@ -52,7 +52,7 @@ export async function joinByKey(joining: Joining): Promise<BackupIdentity> {
   const progress = await member.ask();
   const repository = await openOrCreate(joining, progress, identity);
   const storeId = repository.settings.id;
-  const isEmpty = (await repository.lines()).length === 0;
+  const isEmpty = (await repository.currentLine()) === null;
   if (!isEmpty && own?.storeId !== storeId) await requireAdmission(joining, progress, repository);
   const wanted = { storeId, store: store.address, keyFile, isContinuous: true };
   // Before the first line, so that a store with a line always has a member that admits the others.
@@ -62,7 +62,7 @@ export async function joinByKey(joining: Joining): Promise<BackupIdentity> {
       : writeIdentity(dataDir, { server: null, clientConfiguration: null, ...own, ...wanted });
   if (isEmpty) {
     const origin = { reason: 'init', name: null, createdMs: Date.now() } as const;
-    await repository.beginFirstLine({ ...origin, ...joining.ensemble });
+    await repository.offerLine(1, { ...origin, ...joining.ensemble });
   }
   return joined;
 }

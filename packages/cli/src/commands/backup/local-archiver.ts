@@ -50,6 +50,7 @@ export class LocalArchiver {
   #drills: Pick<BackupStatus, 'drill' | 'undrilledSinceMs'> = {};
   #rounds = 0;
   #isRecorded = false;
+  #isTested = false;
 
   constructor(settings: ArchiverSettings) {
     const { dataDir, identity, member, codec } = settings;
@@ -125,9 +126,10 @@ export class LocalArchiver {
   async #open(): Promise<Repository> {
     const { identity, store, codec, intervalMs } = this.settings;
     const repository = requireJoined(identity, await Repository.open(store, codec));
+    if (!this.#isTested) await repository.refuseOverwriting();
+    this.#isTested = true;
     if (!this.#isRecorded)
-      await recordWriter(repository.objects, identity, callCheckMs(intervalMs));
-    this.#isRecorded = true;
+      this.#isRecorded = await recordWriter(repository.objects, identity, callCheckMs(intervalMs));
     return repository;
   }
 

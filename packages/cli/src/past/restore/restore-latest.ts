@@ -58,7 +58,9 @@ export async function restoreLatest(file: string, waitMs: number): Promise<void>
         if ((await findRunningMember(config)) === null) throw error;
       });
     } else {
-      first = await RestoredLine.claim(line, serverId);
+      first = await (repository.settings.onlyFrom === null
+        ? RestoredLine.claim(line, serverId)
+        : RestoredLine.claimWithoutConditions(line, serverId));
       if (first !== serverId) return false;
       await runRestore(file, { ...options, at: { kind: 'latest' } });
     }

@@ -183,7 +183,7 @@ async function lineNamed(repository: Repository | null, name: string): Promise<R
   if (line?.name === name) return line;
   throw new ArchiveError(
     line === null
-      ? `Cannot find the restore ${name}. Pass the store of the first member with --source.`
+      ? `Cannot find the restore ${name}. Pass the store of the first member with --source. If the former members have served since, stop them, and begin the restore again.`
       : `Cannot join ${name}: the newest restore is ${line.name}. Use that one on all members.`,
   );
 }

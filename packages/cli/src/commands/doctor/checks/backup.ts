@@ -44,7 +44,7 @@ function findingsOf(backup: BackupState | null, nowMs: number): Finding[] {
     ];
   }
   // The probe is an empty object, which even a full store accepts.
-  const writable = status?.state === 'spooling' ? '' : 'is writable and ';
+  const writable = status?.state === 'spooling' || backup.isWriteUntested ? '' : 'is writable and ';
   return [
     archiver,
     ...orOk([...gapsOf(ranges), ...lostEnd(backup)], `the store ${writable}has no gap`),

@@ -23,6 +23,8 @@ export interface BackupState extends Pick<BackupIdentity, 'store' | 'keyFile'> {
    * the member has joined the store of `backup.store`.
    */
   readonly ranges: readonly StoredRange[] | Error | null;
+  /** Whether the store is one of `--only-from`, where a test of a write would leave an object. */
+  readonly isWriteUntested?: boolean;
   /** The end of the store, if the archiver has reported a later transaction as stored. */
   readonly lostAfterZxid?: number | undefined;
 }
@@ -59,14 +61,16 @@ export async function probeBackup({
 async function readStore(
   dataDir: string,
   status: BackupStatus | null,
-): Promise<Pick<BackupState, 'ranges' | 'lostAfterZxid'>> {
+): Promise<Pick<BackupState, 'ranges' | 'isWriteUntested' | 'lostAfterZxid'>> {
   const identity = requireIdentity(dataDir);
   const { repository, line } = await openLine(identity.store, identity.keyFile);
+  const { objects, settings } = requireJoined(identity, repository);
+  const isWriteUntested = settings.onlyFrom !== null;
   // `backup init` has left this empty object, so the write tests only the permission.
-  await requireJoined(identity, repository).objects.store.putIfAbsent('probe', []);
-  const ranges = await line.ranges();
-  if ((status?.storedLine ?? line.number) !== line.number) return { ranges };
+  if (!isWriteUntested) await objects.store.putIfAbsent('probe', []);
+  const found = { ranges: await line.ranges(), isWriteUntested };
+  if ((status?.storedLine ?? line.number) !== line.number) return found;
   let endZxid = 0;
   for (const chain of await line.chains()) endZxid = Math.max(endZxid, (await chain.end()).zxid);
-  return { ranges, lostAfterZxid: (status?.storedZxid ?? 0) > endZxid ? endZxid : undefined };
+  return { ...found, lostAfterZxid: (status?.storedZxid ?? 0) > endZxid ? endZxid : undefined };
 }
