@@ -4,8 +4,8 @@ name: meerkat
 x-member: &member
   image: meerkat
   restart: unless-stopped
-  # A member with many clients takes up to five minutes to move them to the others.
-  stop_grace_period: 315s
+  # A member with many clients takes up to a minute to move them to the others.
+  stop_grace_period: 65s
   user: "1000:1000"
   read_only: true
   cap_drop: [ALL]

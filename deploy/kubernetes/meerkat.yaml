@@ -136,7 +136,7 @@ spec:
       annotations:
         meerkat/members: "3"
     spec:
-      terminationGracePeriodSeconds: 510
+      terminationGracePeriodSeconds: 260
       automountServiceAccountToken: false
       enableServiceLinks: false
       securityContext:

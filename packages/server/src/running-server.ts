@@ -18,8 +18,8 @@ export interface RunningServer extends AsyncDisposable {
   /** Resolves when the files have to be loaded anew: close this server and start a new one. */
   readonly restored: Promise<ReloadCause>;
   /**
-   * Stops accepting clients, and moves a crowd of them to the other members (`GradualStop`). Call
-   * `close` afterwards. Does not resolve if the server fails meanwhile.
+   * Reports the server as not ready, and moves a crowd of TLS clients to the other members
+   * (`GradualStop`). Call `close` afterwards. Does not resolve if the server fails meanwhile.
    *
    * @param onStep called several times in each second of that
    */

@@ -273,7 +273,6 @@ export class Server implements RunningServer {
 
   moveClients(onStep: () => void): Promise<void> {
     this.#setUp(false);
-    this.#listener.close();
     return new Promise((resolve) => {
       moveClients(this.replica, this.#network, this.#clock, (isLast) => {
         this.#turn.scheduleEnd();

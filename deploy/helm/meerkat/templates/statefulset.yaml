@@ -25,7 +25,7 @@ spec:
         {{- toYaml . | nindent 8 }}
         {{- end }}
     spec:
-      terminationGracePeriodSeconds: 510
+      terminationGracePeriodSeconds: 260
       {{- with include "meerkat.serviceAccountName" . }}
       serviceAccountName: {{ quote . }}
       {{- end }}

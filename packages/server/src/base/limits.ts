@@ -271,29 +271,6 @@ export interface ServerLimits {
   readonly wordPieceCharacters: number;
   /** Time limit for a shutdown, after which the process exits anyway, ms. */
   readonly stopTimeoutMs: number;
-  /** See `GradualStop`, which precedes that time. All times are in ms. */
-  readonly gradualStop: {
-    /** Number of clients that are left to the stop itself, with those under way. */
-    readonly lastClientsMax: number;
-    /** Number of clients that may be under way in any case. */
-    readonly underWayMin: number;
-    /**
-     * The same as a share of all clients, which moves of two seconds need to finish in time. Its
-     * bound keeps the queues of the others short (`tlsLate`).
-     */
-    readonly underWayShare: { readonly share: number; readonly countMax: number };
-    /** As many may as have moved within this time. A client first pauses for up to a second. */
-    readonly windowMs: {
-      readonly timeoutShare: number;
-      readonly least: number;
-      readonly most: number;
-    };
-    /** The wait for the pending writes of a client; for its move, and for any move; for all. */
-    readonly answerMsMax: number;
-    readonly moveMsMax: number;
-    readonly durationMsMax: number;
-    readonly stepMs: number;
-  };
   /** Buffer for log lines while standard output is blocked, bytes; further lines are dropped. */
   readonly logBufferBytesMax: number;
   /** Time limit for writing the remaining log lines before the process exits, ms. */
@@ -531,16 +508,6 @@ export const serverLimits: ServerLimits = {
   wordSliceMs: 2,
   wordPieceCharacters: 16 * 1024,
   stopTimeoutMs: 10_000,
-  gradualStop: {
-    lastClientsMax: 100,
-    underWayMin: 32,
-    underWayShare: { share: 1 / 150, countMax: 128 },
-    windowMs: { timeoutShare: 0.12, least: 1200, most: 2500 },
-    answerMsMax: 500,
-    moveMsMax: 5000,
-    durationMsMax: 300_000,
-    stepMs: 50,
-  },
   logBufferBytesMax: 4 * 1024 * 1024,
   logFlushTimeoutMs: 500,
   auditBatchBytes: 256 * 1024,
