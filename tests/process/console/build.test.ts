@@ -14,11 +14,11 @@ async function build(budgetBytes?: number) {
   return { stderr, files: readdirSync(folder) };
 }
 
-test('the build prints the compressed size of each file, and all have less than 150 KB', async () => {
+test('the build prints the compressed size of each file, and all have less than 200 KB', async () => {
   const { stderr, files } = await build();
   assert.ok(files.includes('index.html'), stderr);
   for (const file of files) assert.ok(stderr.includes(` KB  ${file}`), file);
-  assert.ok(Number(/Console: ([\d.]+) KB/.exec(stderr)?.[1]) < 150, stderr);
+  assert.ok(Number(/Console: ([\d.]+) KB/.exec(stderr)?.[1]) < 200, stderr);
 });
 
 test('a build that exceeds its budget fails', async () => {

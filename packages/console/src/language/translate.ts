@@ -1,7 +1,6 @@
 import type { Language } from '@meerkat/api/text';
 import { Store } from '../base/store.ts';
 import type { chinese } from './chinese.ts';
-import { keyOf } from './text-key.ts';
 
 /** An English text of the console. The compiler accepts only texts that have a translation. */
 export type Text = keyof typeof chinese;
@@ -20,7 +19,7 @@ type Values<T> = [Placeholders<T>] extends [never]
 /** The language in use. */
 export const language = new Store<Language>('en');
 
-/** By `keyOf`, which the build applies to the keys of `chinese`. */
+/** By the English text; undefined for English. */
 let translations: Readonly<Record<string, string>> | undefined;
 
 /**
@@ -29,7 +28,7 @@ let translations: Readonly<Record<string, string>> | undefined;
  */
 export function t<T extends Text>(text: T, ...[values]: Values<T>): string {
   const byName: Readonly<Record<string, string | number>> = values ?? {};
-  return (translations?.[keyOf(text)] ?? text).replace(/\{([^}]+)\}/g, (_, placeholder: string) => {
+  return (translations?.[text] ?? text).replace(/\{([^}]+)\}/g, (_, placeholder: string) => {
     const [name = '', singular, plural] = placeholder.split('|');
     const value = byName[name] ?? '';
     return (value === 1 ? singular : plural) ?? value.toLocaleString('en');
