@@ -6,12 +6,13 @@ import { decodeLink } from '../playback/share-link.ts';
 import { t } from './base/language.ts';
 import { Contents } from './frame/top-bar.tsx';
 import { Workbench } from './frame/workbench.tsx';
+import { takeFragment } from './reload.ts';
 import { ScreenList } from './screen-list.tsx';
 import { WorldScreen } from './world-screen.tsx';
 
 /** The screen that the address names: a lesson, a seed, the fault lab, or else the free mode. */
 export function App() {
-  const [fragment] = useState(location.hash.slice(1));
+  const [fragment] = useState(takeFragment);
   const fields = new URLSearchParams(fragment);
   return (
     <Contents.Provider value={<ScreenList current={course[Number(fields.get('lesson')) - 1]} />}>

@@ -1,4 +1,5 @@
 import { Button, Notice, useStore } from '@meerkat/console/shared';
+import { useEffect } from 'preact/hooks';
 import { course } from '../lessons/course/course.ts';
 import type { CourseEntry } from '../lessons/lesson.ts';
 import { encodeLink, type SharedLink } from '../playback/share-link.ts';
@@ -12,6 +13,7 @@ import { LessonPanel } from './lesson/lesson-panel.tsx';
 import { MemberPanel } from './panels/member-panel.tsx';
 import { MessagePanel } from './panels/message-panel.tsx';
 import { ShellPanel } from './panels/shell-panel.tsx';
+import { keepOverReload } from './reload.ts';
 import { Futures } from './timeline/futures.tsx';
 import { Timeline } from './timeline/timeline.tsx';
 import { useWorld } from './use-world.ts';
@@ -27,6 +29,10 @@ interface WorldScreenProps {
 export function WorldScreen({ link, entry, onRestart }: WorldScreenProps) {
   const world = useWorld(link, entry);
   const { playback, lesson } = world === null || world instanceof Error ? {} : world;
+  useEffect(
+    () => lesson && playback && keepOverReload(() => addressOf(link, playback)),
+    [link, playback],
+  );
   const title = entry
     ? t(`Lesson ${link.lesson} of ${course.length}`, `第 ${link.lesson} 课，共 ${course.length} 课`)
     : t('Free mode', '自由模式');

@@ -26,6 +26,15 @@ for (const language of ['en', 'zh'] as const) {
   );
 }
 
+peerTest('a reload keeps the progress of a lesson', ['chromium'], async (t) => {
+  const page = await openPlayground(t, '#lesson=1');
+  await solveTo(page, 2);
+  await page.reload();
+  await untilDone(page, 2);
+  await button(page, 'Start again').click();
+  await untilDone(page, 0);
+});
+
 peerTest(
   'time runs after an action, stops at the end of the step, and can be undone',
   ['chromium'],
