@@ -35,9 +35,17 @@ export class CertificateBlocks {
     this.#host.onChange(clients);
   }
 
-  /** Whether a connection to a client port has to be closed. Logs the reason. */
-  refuses({ stream: { certificateClient }, address }: ClientConnection): boolean {
+  /**
+   * Whether a connection to a client port has to be closed. Logs the reason. The handshake of a
+   * user is left to a replica that blocks it too, and that ends the session in it.
+   */
+  refuses({ stream, address }: ClientConnection, isHandshake = false): boolean {
+    const { certificateClient, identities } = stream;
     if (!this.#blocked.has(certificateClient)) return false;
+    const { state, intake } = this.#host.replica;
+    const isUser = certificateClient?.startsWith('x509:') === true;
+    const isEnforced = intake.isServing && state.rules.inForce.of(identities)?.isBlocked === true;
+    if (isHandshake && isUser && isEnforced) return false;
     const message = `client refused: ${blockedReason(certificateClient)}`;
     logRefusal(this.#host.log, 'blocked-certificate', message, { address });
     return true;

@@ -399,7 +399,7 @@ export class Server implements RunningServer {
         argumentBytes: (code) => this.#words.argumentBytes(code),
         onWord: (connection, code, argument) => this.#words.onWord(connection, code, argument),
       },
-      refuses: (connection) => this.#blocks.refuses(connection),
+      refuses: (connection, isHandshake) => this.#blocks.refuses(connection, isHandshake),
       isCongested: () => this.#tls?.threads.isCongested === true || this.#placement.isCongested,
       hasTlsBacklog: () =>
         this.#listener.tlsArrivals.size + (this.#tls?.handshakeCount ?? 0) >=

@@ -89,6 +89,8 @@ test('an operator finds, confines and stops a client through any member', async 
       [{ kind: 'block', client: 'digest:super' }, /is a superuser/],
       [{ kind: 'block', client: 'ip:10.0.0.256' }, /expected ip: with an address/],
       [{ kind: 'limit', client: 'digest:bob' }, /a positive number/],
+      [{ kind: 'confine', client: 'digest:bob' }, /has no subtree/],
+      [{ kind: 'confine', client: 'digest:bob', write: [], read: [] }, /has no subtree/],
     ] as const) {
       assert.match((await refused(set(rule), 400, 'BADARGUMENTS')).message, message);
     }
@@ -142,6 +144,8 @@ test('an operator finds, confines and stops a client through any member', async 
       Promise.all(routes(path).map(async (route) => `${(await ask(route)).status}`));
     assert.deepEqual(await statuses('/secret/hidden'), await statuses('/secret/missing'));
     await refused(ann.set('/secret/hidden', ''), 403, 'NOAUTH');
+    const past = await refused(ann.send('GET', '/revisions?path=/ann'), 403, 'NOAUTH');
+    assert.match(past.message, /not even in your own subtrees/);
     await refused(ann.send('POST', '/statistics/reset', { json: {} }), 403, 'NOAUTH');
     await accepted(ann.set('/ann', ''));
   });

@@ -113,12 +113,12 @@ peerTest('an expiry names the member that was down', ['chromium'], async (t) => 
   const page = await openPage(t, `${urlOf(lost)}/ui/#/clients?session=${id}`);
   await see(page, 'is connected');
   await ensemble.member(lost).kill();
-  const down = `Its last known member, ${lost}, was down or cut off from the leader.`;
+  const down = `Its last known member, ${lost}, was down, paused or cut off from the leader.`;
   // A follower can commit the end before the leader has its record.
   await until(down, async () => (await untilEnded(urlOf(other), id)).explanation.includes(down));
   await ensemble.member(lost).restart();
   await see(page, down);
-  await see(page, `Member ${lost} started again at`);
+  await see(page, `member ${lost} has lost its records by a later restart`);
   await see(page, '127.0.0.1:');
   assert.equal(await page.getByText(/did not stall|know more/).count(), 0);
 });

@@ -68,10 +68,12 @@ test('backup enable says that the service has to write to a folder', async () =>
 test('the lists need no folder, and show what the ensemble has', async () => {
   const { env } = ensemble.onMachine(2);
   const { users } = await json('user list', 0, env);
+  const free = { subtree: null, write: null, read: null };
+  const own = { subtree: '/billing', write: ['/billing'], read: [] };
   assert.deepEqual(users, [
-    { name: 'admin', identity: 'x509:CN=admin', state: 'superuser', subtree: null },
-    { name: 'billing', identity: 'x509:CN=billing', state: 'admitted', subtree: '/billing' },
-    { name: 'orders', identity: 'x509:CN=orders', state: 'blocked', subtree: null },
+    { name: 'admin', identity: 'x509:CN=admin', state: 'superuser', ...free },
+    { name: 'billing', identity: 'x509:CN=billing', state: 'admitted', ...own },
+    { name: 'orders', identity: 'x509:CN=orders', state: 'blocked', ...free },
   ]);
   const { members } = await json('member list', 0, env);
   assert.deepEqual(

@@ -207,6 +207,27 @@ test('the subtree of a removed user stays closed to all but its successor', asyn
   assert.equal((await (await as('billing2')).getData('/billing/key')).text, 'secret');
 });
 
+test('a removed user loses its locks when it connects again, long before its timeout', async () => {
+  await meerkat('user add leaving');
+  const leaving = await as('leaving');
+  await leaving.create('/leaving', '', { mode: 'ephemeral' });
+  await meerkat('user remove leaving');
+  await until('its lock is gone', async () => (await reports.exists('/leaving')) === null);
+  const id = `0x${BigInt.asUintN(64, leaving.sessionId).toString(16)}`;
+  assert.match(await meerkat(`sessions ${id}`), /^CAUSE +blocked/m);
+  assert.doesNotMatch(await meerkat(`sessions ${id}`), /^SILENT/m);
+  await leaving.close();
+});
+
+test('the list of users has all subtrees that a user may write or read', async () => {
+  await meerkat('rules confine x509:CN=reports /reports /archive --read /billing');
+  assert.match(
+    await meerkat('user list'),
+    /CN=reports +admitted +\/reports \/archive +\/billing$/m,
+  );
+  await meerkat('rules remove x509:CN=reports confine');
+});
+
 test('after the loss of all data, no user gets at a znode until the folder is updated', async () => {
   await stop();
   rmSync(join(cwd, 'cluster/zk1/data/version-2'), { recursive: true });

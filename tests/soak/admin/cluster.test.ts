@@ -65,7 +65,7 @@ peerTest('the cluster is described while its members stop one by one', [], async
   await t.test('the last member says which members to start', async () => {
     await leader.kill();
     const cluster = await untilCluster(url, ({ explanation }) =>
-      /Start server \d and/.test(explanation),
+      /Start server \d or server/.test(explanation),
     );
     assert.match(
       cluster.explanation,

@@ -202,6 +202,11 @@ export const ClusterEvent = Type.Object({
   handedOver: Type.Optional(
     Type.Boolean({ description: 'Of leaderLost and leaderElected: the change was planned' }),
   ),
+  wasAway: Type.Optional(
+    Type.Boolean({
+      description: 'Of leaderLost: this member has returned to that leader, which kept leading',
+    }),
+  ),
   joined: Type.Optional(
     Type.Boolean({
       description: 'Of leaderElected: this member has found a leader, and knows of no election',

@@ -68,7 +68,9 @@ export const CostList = Type.Object({
   nowMs: TimeMs,
   address: Type.Array(Cost),
   user: Type.Array(Cost),
-  subtree: Type.Array(Cost, { description: 'Of the first two levels, if the visitor can read it' }),
+  subtree: Type.Array(Cost, {
+    description: 'Subtrees of two levels, and single znodes below, if the visitor can read them',
+  }),
   largest: Type.Optional(
     Type.Array(SubtreeSize, { description: 'With by=subtree: those that hold most of the tree' }),
   ),

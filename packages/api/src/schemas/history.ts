@@ -50,5 +50,10 @@ export const History = Type.Object({
   missingMembers: Type.Optional(
     Type.Array(Type.String(), { description: 'With `ensemble`: the members without an answer' }),
   ),
+  lateMembers: Type.Optional(
+    Type.Array(Type.Object({ id: Type.String(), sinceMs: TimeMs }), {
+      description: 'With `ensemble`: the members that the points before their start lack',
+    }),
+  ),
 });
 export type History = Static<typeof History>;

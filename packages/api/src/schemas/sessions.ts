@@ -2,6 +2,7 @@
 import { type Static, Type } from 'typebox';
 import { flag, HexId, nullable, Path, TimeMs } from './common.ts';
 import { CostRates } from './costs.ts';
+import { Rule } from './rules.ts';
 
 /** The client of a session. */
 export const Client = Type.Object({
@@ -31,7 +32,16 @@ export const Session = Type.Object({
   bytesPerSecond: Type.Optional(CostRates.properties.bytesPerSecond),
   waitMsPerSecond: Type.Optional(CostRates.properties.waitMsPerSecond),
   unreadBytes: Type.Optional(Type.Number({ description: 'Replies and events that wait for it' })),
-  latencyMs: nullable(Type.Number({ description: 'Average of its connection' })),
+  limit: Type.Optional(
+    Type.Object(
+      {
+        ...Type.Pick(Rule, ['requestsPerSecond', 'bytesPerSecond']).properties,
+        waitMsPerSecond: Type.Number({ description: 'The time for which it has waited for it' }),
+      },
+      { description: 'The lowest rates of the rules that limit it' },
+    ),
+  ),
+  latencyMs: nullable(Type.Number({ description: 'Average of its connection, without its waits' })),
   outstandingRequests: nullable(Type.Integer()),
   ephemerals: Type.Integer(),
   watches: nullable(Type.Integer({ description: 'Not known on a member that runs ZooKeeper' })),
@@ -65,11 +75,11 @@ export const EndedSession = Type.Object({
   disconnection: nullable(Disconnection),
   stalledMs: nullable(Type.Number({ description: 'Stalls of that member before an expiry' })),
   wasMemberAway: Type.Optional(
-    Type.Boolean({ description: 'True if the leader had lost `memberId` at the expiry' }),
+    Type.Boolean({ description: 'True if `memberId` did not answer the leader at the expiry' }),
   ),
   memberStartedAtMs: Type.Optional({
     ...TimeMs,
-    description: 'The start of `memberId`, if it has lost its evidence by that start',
+    description: 'The start of `memberId`, if it has lost its evidence by it. May be after the end',
   }),
   blockedAs: Type.Optional(Type.String({ description: 'The client of the rule that ended it' })),
   deleted: Type.Object({

@@ -1,6 +1,7 @@
 /** Sentences about the costs of clients, and about the rules for them. */
 import type { Cost, CostKind } from '../schemas/costs.ts';
 import type { LaxMember, Rule } from '../schemas/rules.ts';
+import type { Session } from '../schemas/sessions.ts';
 import type { Language } from './language.ts';
 import { bytesText, countText } from './quantities.ts';
 import { elapsedText } from './wording.ts';
@@ -80,6 +81,19 @@ export function ruleText(rule: Rule, nowMs: number, language: Language): string 
   if (read.length > 0) parts.push({ en: `reads ${read.join(' ')}`, zh: `可读 ${read.join(' ')}` });
   if (parts.length === 0) parts.push({ en: 'no subtree', zh: '无可用子树' });
   return parts.map((part) => part[language]).join({ en: ', ', zh: '，' }[language]);
+}
+
+/** Says how a rule slows a session down: `300 requests/s, waits 98 % of the time`. */
+export function sessionLimitText(
+  { waitMsPerSecond, ...rates }: NonNullable<Session['limit']>,
+  language: Language,
+): string {
+  const limit = ruleText({ kind: 'limit', client: '', ...rates }, 0, language);
+  if (waitMsPerSecond === 0) return limit;
+  const share = percentText(Math.min(1, waitMsPerSecond / 1000));
+  return { en: `${limit}, waits ${share} of the time`, zh: `${limit}，${share} 的时间在等待` }[
+    language
+  ];
 }
 
 /** Says why the rules do not hold for the clients of a member. */

@@ -366,7 +366,10 @@ function noLeaderRemedy({ health, members }: Ensemble, language: Language): stri
       zh: '如果选举迟迟不结束，请检查成员之间的端口及其日志。',
     }[language];
   }
-  const names = namesText(down, language, lacking === 1 ? 'or' : 'and');
+  const isChoice = lacking < down.length;
+  const all = namesText(down, language, isChoice ? 'or' : 'and');
+  const some = { en: `${lacking} of ${all}`, zh: `${all} 中的 ${lacking} 个` }[language];
+  const names = isChoice && lacking > 1 ? some : all;
   // A member that is cut off cannot tell that from the end of the others.
   return {
     en: `Start ${names}. If all run, check the network, and ask another member.`,
@@ -465,9 +468,7 @@ export function eventText(
   const text = {
     started: { en: `${own} started`, zh: `${own} 已启动` },
     leaderElected: newLeaderText(event, name, own, took),
-    leaderLost: event.handedOver
-      ? { en: `leader ${name} stepped down`, zh: `领导者 ${name} 已退位` }
-      : { en: `leader ${name} was lost`, zh: `失去领导者 ${name}` },
+    leaderLost: lostLeaderText(event, name, own),
     memberJoined: { en: `${name} joined`, zh: `${name} 已加入` },
     memberLost: { en: `${name} disconnected`, zh: `${name} 已断开` },
     membersChanged: { en: 'the membership changed', zh: '成员配置已变更' },
@@ -487,6 +488,19 @@ export function eventText(
 /** The member that has answered. The reader may be on another machine. */
 function ownName(members: Cluster['members']): string {
   return members.find(({ self }) => self)?.name ?? 'the server';
+}
+
+/** A follower cannot tell whether it or its leader has failed, until it returns. */
+function lostLeaderText(event: ClusterEvent, name: string, own: string): Record<Language, string> {
+  if (event.handedOver) return { en: `leader ${name} stepped down`, zh: `领导者 ${name} 已退位` };
+  if (name === own) return { en: `${name} stopped leading`, zh: `${name} 不再担任领导者` };
+  if (event.wasAway) {
+    return {
+      en: `${own} was away while ${name} kept leading`,
+      zh: `${own} 曾离开，其间 ${name} 一直是领导者`,
+    };
+  }
+  return { en: `${own} lost contact with leader ${name}`, zh: `${own} 与领导者 ${name} 失去联系` };
 }
 
 function newLeaderText(

@@ -11,9 +11,18 @@ export interface MemberAnswer {
 
 /** Answers "Can I stop this member now?". */
 export function stopText(
-  { name, stop }: Pick<ClusterMember, 'name' | 'stop'>,
+  { name, stop, state }: Pick<ClusterMember, 'name' | 'stop'> & { readonly state?: MemberState },
   language: Language,
 ): MemberAnswer {
+  if (state === 'unreachable' && stop.safe) {
+    return {
+      en: {
+        short: 'out already',
+        sentence: `${name} does not answer. The quorum does not need it.`,
+      },
+      zh: { short: '已无响应', sentence: `${name} 没有响应。法定人数不需要它。` },
+    }[language];
+  }
   if (stop.hasUnusableFiles === true) {
     const why = unusableText(name, language);
     return {

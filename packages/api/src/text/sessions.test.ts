@@ -42,6 +42,21 @@ test('a client is called silent only if this member has observed that', () => {
   assert.match(explain({ stalledMs: 29_000 }), /This member stalled for 29 s/);
 });
 
+test('a client is not called silent if its member did not answer the leader', () => {
+  const text = explain({ wasMemberAway: true, disconnection: null });
+  assert.match(text, /the leader did not hear from it .* member, 2, was down, paused or cut off/);
+});
+
+test('a restart after the end explains only why the evidence is lost', () => {
+  const restartedAt = (memberStartedAtMs: number) =>
+    explain({ disconnection: null, memberStartedAtMs });
+  assert.match(restartedAt(40), /Member 2 started again at 14:01:40, and has not seen the client/);
+  assert.match(
+    restartedAt(59),
+    /no longer known: member 2 has lost its records by a later restart/,
+  );
+});
+
 test('lock nodes among a part of the paths are a minimum', () => {
   const deleted = { ephemerals: 50, paths: ['/a'], lockNodes: 1 };
   assert.match(explain({ deleted }), /50 ephemerals, including at least 1 lock node/);
@@ -54,6 +69,7 @@ test('the Chinese sentences have the same numbers and no English word', () => {
     { silentMs: 400, stalledMs: 700, wasConnected: true },
     { silentMs: null, disconnection: null },
     { disconnection: null, wasMemberAway: true, memberStartedAtMs: 59 },
+    { disconnection: null, memberStartedAtMs: 40 },
     { endedBy: 'operator', blockedAs: '10.0.0.9' },
     { endedBy: 'client' },
     { endedBy: 'operator', operator: '10.0.0.9' },

@@ -121,7 +121,8 @@ function cause(session: Ended, language: Language): Record<Language, string> {
     en: `the ${isStandalone ? 'server' : 'leader'} did not hear from it within its timeout of ${timeout}`,
     zh: `${isStandalone ? '服务器' : '领导者'}在 ${timeout}的超时时间内未收到其消息`,
   };
-  if (silentMs === null) return byLeader;
+  // The client may have sent its pings to a member that did not pass them on.
+  if (silentMs === null || session.wasMemberAway === true) return byLeader;
   const witness = witnessOf(session);
   const silence = elapsedText(silentMs, language);
   if (silentMs < timeoutMs) {
@@ -165,12 +166,13 @@ function connectionSentence(session: Ended, wording: Wording): string {
 function awaySentence({ wasMemberAway, memberId }: Ended, language: Language): string | null {
   if (wasMemberAway !== true) return null;
   return {
-    en: `Its last known member, ${memberId}, was down or cut off from the leader.`,
-    zh: `它最后已知的 ${memberId} 号成员当时已停止，或与领导者失去联系。`,
+    en: `Its last known member, ${memberId}, was down, paused or cut off from the leader.`,
+    zh: `它最后已知的 ${memberId} 号成员当时已停止、暂停，或与领导者失去联系。`,
   }[language];
 }
 
-function noRecordSentence({ memberId, memberStartedAtMs }: Ended, wording: Wording): string {
+function noRecordSentence(session: Ended, wording: Wording): string {
+  const { memberId, memberStartedAtMs, endedAtMs } = session;
   if (memberStartedAtMs === undefined) {
     return {
       en: 'How its last connection ended is not known.',
@@ -178,6 +180,12 @@ function noRecordSentence({ memberId, memberStartedAtMs }: Ended, wording: Wordi
     }[wording.language];
   }
   const time = wording.time(memberStartedAtMs);
+  if (memberStartedAtMs > endedAtMs) {
+    return {
+      en: `How its last connection ended is no longer known: member ${memberId} has lost its records by a later restart, at ${time}.`,
+      zh: `已无法得知其最后一个连接是如何结束的：${memberId} 号成员之后于 ${time} 重启，记录已丢失。`,
+    }[wording.language];
+  }
   return {
     en: `${memberId === null ? 'The server' : `Member ${memberId}`} started again at ${time}, and has not seen the client since.`,
     zh: `${memberId === null ? '服务器' : `${memberId} 号成员`}于 ${time} 重新启动，此后未再见到该客户端。`,

@@ -20,6 +20,7 @@ import {
   latencyText,
   localWording,
   percentText,
+  sessionLimitText,
   sessionStateText,
   sessionsSummary,
 } from '@meerkat/api/text';
@@ -40,7 +41,8 @@ export function sessionLines(list: SessionList, display: Display): string[] {
 
 /** Returns a row for each open session. */
 export function sessionTable(sessions: readonly Session[], display: Display): string[] {
-  return tableLines([...clientColumns, ...openColumns], sessions, display);
+  const limits = sessions.some(({ limit }) => limit) ? [limitColumn] : [];
+  return tableLines([...clientColumns, ...limits, ...openColumns], sessions, display);
 }
 
 /** Returns a headline and a table of ended sessions. */
@@ -62,7 +64,7 @@ export function sessionDetailLines(session: AnySession, nowMs: number, display: 
     : explainSession(session, 'en');
   const fields = isEnded
     ? fieldLines([...clientColumns, ...endedColumns(nowMs)], session, display)
-    : fieldLines([...clientColumns, ...openColumns], session, display);
+    : fieldLines([...clientColumns, limitColumn, ...openColumns], session, display);
   const title = isEnded ? 'DELETED EPHEMERALS' : 'EPHEMERALS';
   return joinBlocks(proseLines(explanation, display, 'bold'), fields, [
     ...tableLines([{ title, cell: (path) => path }], paths, display),
@@ -137,6 +139,11 @@ const optionalColumns: Column<Session | EndedSession>[] = [
   { title: 'USER', isOptional: true, cell: ({ users }) => users.join(',') || null },
   { title: 'TIMEOUT', isOptional: true, isNumber: true, cell: timeoutCell },
 ];
+
+const limitColumn: Column<Session> = {
+  title: 'LIMIT',
+  cell: ({ limit }) => (limit ? [sessionLimitText(limit, 'en'), 'yellow'] : null),
+};
 
 const openColumns: Column<Session>[] = [
   numberColumn('REQ/S', ({ requestsPerSecond }) => requestsPerSecond, rateText),

@@ -36,7 +36,7 @@ export function statusLines(cluster: Cluster, display: Display): string[] {
     lost?.reason === undefined || lost.handedOver
       ? []
       : proseLines(
-          `Leader lost at ${wording.time(lost.timeMs)} (${lost.reason.code}): ${lost.reason.text}.`,
+          `${lost.wasAway ? 'Away from the leader' : 'Leader lost'} at ${wording.time(lost.timeMs)} (${lost.reason.code}): ${lost.reason.text}.`,
           display,
         );
   return joinBlocks(overviewLines(cluster, display), events, reason);

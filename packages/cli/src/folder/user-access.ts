@@ -122,6 +122,8 @@ export interface Access {
   /** Those with a block that does not end. */
   readonly blocked: readonly string[];
   readonly confined: readonly string[];
+  /** The subtrees that each confined user may write, and those that it may only read. */
+  readonly confinements: ReadonlyMap<string, Record<'write' | 'read', readonly string[]>>;
   /** Whether the ACL of `/` has the superuser of `meerkat init`. */
   readonly hasSuperuser: boolean;
   /**
@@ -137,19 +139,21 @@ export async function readAccess(zk: ZooKeeper): Promise<Access> {
     entries.flatMap(({ scheme, id }) => userOf(`${scheme}:${id}`) ?? []);
   const users = usersOf(acl.filter(({ perms }) => perms !== 0));
   const waiting = usersOf(acl.filter(({ perms }) => perms === 0));
-  const [blocked, confined]: [string[], string[]] = [[], []];
+  const blocked: string[] = [];
+  const confinements = new Map<string, Extract<Rule, { kind: 'confine' }>>();
   const subtrees: Record<string, string> = {};
   for (const rule of await readRules(zk)) {
     const name = userOf(rule.client);
     if (name === null) continue;
     if (rule.kind === 'block' && rule.untilMs === undefined) blocked.push(name);
     if (rule.kind !== 'confine') continue;
-    confined.push(name);
+    confinements.set(name, rule);
     const subtree = rule.write.find(isSubtree);
     if (subtree !== undefined) subtrees[name] = subtree;
   }
   const admitted = { users: [...new Set(users)], subtrees };
-  return { admitted, waiting, blocked, confined, hasSuperuser, isNew: stat.aversion === 0 };
+  const [confined, isNew] = [[...confinements.keys()], stat.aversion === 0];
+  return { admitted, waiting, blocked, confined, confinements, hasSuperuser, isNew };
 }
 
 /** Blocks a user, and takes it out of the ACL of `/`. Its znodes stay. */

@@ -3,12 +3,14 @@ import { limits } from '../base/limits.ts';
 import { route, setParameters } from '../base/navigation.ts';
 import { withQuery } from '../base/route.ts';
 import { useQuery } from '../data/use-query.ts';
+import { formatMoment } from '../language/format.ts';
 import { t } from '../language/translate.ts';
 import { Choice, Switch } from '../widgets/buttons.tsx';
 import { Dialog } from '../widgets/dialog.tsx';
 import { Icon } from '../widgets/icon.tsx';
 import { Section } from '../widgets/layout.tsx';
 import { Loaded } from '../widgets/loaded.tsx';
+import { Notice } from '../widgets/status.tsx';
 import { Chart, ChartTable } from './chart.tsx';
 import type { ChartDefinition } from './definitions.ts';
 
@@ -53,6 +55,7 @@ export function Charts({ charts, name }: ChartsProps) {
       note={name ?? ensembleNote(query.data?.missingMembers ?? [])}
       actions={actions}
     >
+      {query.data && <LateMembers history={query.data} />}
       <Loaded query={query}>
         {(history) => (
           <div class="card charts">
@@ -82,10 +85,23 @@ export function Charts({ charts, name }: ChartsProps) {
           onClose={() => setParameters({ chart: undefined })}
         >
           <Chart chart={large} history={query.data} isLarge />
+          <LateMembers history={query.data} />
         </Dialog>
       )}
     </Section>
   );
+}
+
+/** Without this mark, the lost past of a member would look like a lower load. */
+function LateMembers({ history: { lateMembers = [], timesMs } }: { history: History }) {
+  return lateMembers.map(({ id, sinceMs }) => (
+    <Notice key={id} tone="info">
+      {t('Before {time}, the charts lack member {id}. A restart loses the past of a member.', {
+        id,
+        time: formatMoment(sinceMs, timesMs.at(-1) ?? sinceMs),
+      })}
+    </Notice>
+  ));
 }
 
 function ensembleNote(missing: readonly string[]): string {

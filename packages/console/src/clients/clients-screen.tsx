@@ -8,7 +8,7 @@ import { linkTo, withQuery } from '../base/route.ts';
 import { useQuery } from '../data/use-query.ts';
 import { language, t } from '../language/translate.ts';
 import { Filter, Pager } from '../widgets/fields.tsx';
-import { Empty, NoMatch, ScreenHeading, Tabs } from '../widgets/layout.tsx';
+import { Empty, EmptyPage, NoMatch, ScreenHeading, Tabs } from '../widgets/layout.tsx';
 import { Loaded } from '../widgets/loaded.tsx';
 import { UnlistedMembers } from '../widgets/unlisted-members.tsx';
 import { Costs } from './costs.tsx';
@@ -108,6 +108,7 @@ function Sessions() {
 }
 
 function List({ list }: { list: SessionList | EndedSessionList }) {
+  if (list.total > 0 && list.sessions.length === 0) return <EmptyPage />;
   if (list.total > 0)
     return areOpen(list) ? (
       <OpenTable sessions={list.sessions} />

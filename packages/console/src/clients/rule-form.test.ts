@@ -21,7 +21,7 @@ test('a client is taken in each form that the console shows', () => {
 });
 
 test('numbers are taken with the units that the console shows', () => {
-  const durations = ['10', '10m', '10 min', '600 s', '10 分钟'].map(
+  const durations = ['10', '10m', '10 min', '10 minutes', '600 s', '600 seconds', '10 分钟'].map(
     (durationMs) => ruleOf('block', 'digest:a', { durationMs }).durationMs,
   );
   assert.deepEqual(new Set(durations), new Set([600_000]));
@@ -36,4 +36,10 @@ test('a number that could mean something else is refused with its text', () => {
       assert.throws(() => ruleOf('limit', 'digest:a', { [name]: text }), /^Error: “.*” is no /);
     }
   }
+});
+
+test('a confinement needs a subtree, which may be one to read', () => {
+  for (const write of ['', ' , '])
+    assert.throws(() => ruleOf('confine', 'digest:a', { write }), /Name a subtree/);
+  assert.deepEqual(ruleOf('confine', 'digest:a', { read: '/a' }).read, ['/a']);
 });

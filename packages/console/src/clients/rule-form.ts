@@ -41,15 +41,17 @@ export function ruleOf(
   });
   if (kind === 'limit' && values.length === 0)
     fail(t('A limit needs a positive number of requests, of bytes, or of both.'));
+  if (kind === 'confine' && values.every(([, value]) => Array.isArray(value) && value.length === 0))
+    fail(t('Name a subtree. Without one, the client would lose all access. To stop it, block it.'));
   return { kind, client, ...Object.fromEntries(values) };
 }
 
 function duration(text: string): number {
   return (
     quantity(text, [
-      [/^(s|秒)$/, 1000],
-      [/^(m|min|分钟|)$/, 60_000],
-      [/^(h|小时)$/, 3_600_000],
+      [/^(s|secs?|seconds?|秒)$/, 1000],
+      [/^(m|mins?|minutes?|分钟|)$/, 60_000],
+      [/^(h|hours?|小时)$/, 3_600_000],
       [/^(d|days?|天)$/, 86_400_000],
     ]) ?? fail(t('“{text}” is no duration above 0. Type one like 30 s, 10 min or 2 h.', { text }))
   );

@@ -172,7 +172,7 @@ function sessionsWarning(client: string, count: number | undefined): string {
   if (count === 0) return t('{client} has no connected session. Check the name.', { client });
   if (count === undefined) {
     return t(
-      'This ends all sessions of {client} at once, with their locks and ephemerals. They could not be counted.',
+      'This ends all sessions of {client}, with their locks and ephemerals. They could not be counted.',
       { client },
     );
   }

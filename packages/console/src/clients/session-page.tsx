@@ -15,14 +15,14 @@ import { linkTo, withQuery } from '../base/route.ts';
 import { useShortcuts } from '../base/shortcuts.ts';
 import { send } from '../data/request.ts';
 import { useQuery } from '../data/use-query.ts';
-import { formatLatency, formatNumber, unknown } from '../language/format.ts';
+import { formatNumber, unknown } from '../language/format.ts';
 import { language, t } from '../language/translate.ts';
 import { LocksTable } from '../locks/locks-table.tsx';
 import { ConfirmedButton } from '../widgets/dialog.tsx';
 import { Empty, Facts, ScreenHeading, Section } from '../widgets/layout.tsx';
 import { Loaded } from '../widgets/loaded.tsx';
 import { PathLink, Time } from '../widgets/values.tsx';
-import { lastRequest, SessionState } from './session-tables.tsx';
+import { lastRequest, latency, SessionState } from './session-tables.tsx';
 import { useWatches, Watches } from './watches.tsx';
 
 /** One session: its client, ephemerals, locks and watches, or the cause of its end. */
@@ -103,7 +103,7 @@ function Open({ session }: { session: SessionDetail }) {
             'Connected at': <Time ms={session.connectedAtMs} />,
             'Last request': lastRequest(session),
             'Requests/s': formatNumber(session.requestsPerSecond),
-            Latency: formatLatency(session.latencyMs),
+            Latency: latency(session),
           }}
         />
       </div>
@@ -112,6 +112,9 @@ function Open({ session }: { session: SessionDetail }) {
           <div class="card">
             <LocksTable locks={locks.locks} nowMs={locks.nowMs} />
           </div>
+          {locks.total > locks.locks.length && (
+            <small>{t('and {count} more', { count: locks.total - locks.locks.length })}</small>
+          )}
         </Section>
       )}
       <div class="columns">

@@ -3,6 +3,7 @@ import {
   elapsedText,
   endedByText,
   endpointText,
+  sessionLimitText,
   sessionStateText,
   usersText,
 } from '@meerkat/api/text';
@@ -30,7 +31,7 @@ export function OpenTable({ sessions }: { sessions: readonly Session[] }) {
     },
     sortable('Requests/s', 'requests', (one) => formatNumber(one.requestsPerSecond)),
     sortable('Bytes/s', 'bytes', (one) => formatBytes(one.bytesPerSecond)),
-    sortable('Latency', 'latency', (one) => formatLatency(one.latencyMs)),
+    sortable('Latency', 'latency', latency),
     sortable('Ephemerals', 'ephemerals', (one) => formatNumber(one.ephemerals)),
     sortable('Watches', 'watches', (one) => formatNumber(one.watches)),
   ];
@@ -83,6 +84,22 @@ export function lastRequest({ silentMs, lastOperation }: Session) {
   return (
     <>
       <span class="id muted">{lastOperation}</span> {formatAge(silentMs)}
+    </>
+  );
+}
+
+/** The latency of a session. That lacks the time in which a limit holds its requests back. */
+export function latency({ latencyMs, limit }: Session) {
+  return (
+    <>
+      {formatLatency(latencyMs)}
+      {limit && (
+        <div>
+          <Badge tone={limit.waitMsPerSecond > 0 ? 'warning' : undefined}>
+            {t('Limit: {effect}', { effect: sessionLimitText(limit, language.value) })}
+          </Badge>
+        </div>
+      )}
     </>
   );
 }

@@ -10,8 +10,13 @@ import { localKey } from './local-key.ts';
 /** Whether the visitor of this page has left. The page then shows nothing. */
 export const hasVisitEnded = new Store(false);
 
+/** Whether this page was loaded again because the server had ended the sign-in of the last one. */
+export const wasSignedOut = new Store(false);
+
 /** Ends the visit when another window signs in or out, and when the local key changes. */
 export function followOtherWindows(): void {
+  wasSignedOut.set(history.state === signedOutState);
+  if (wasSignedOut.value) history.replaceState(null, '');
   otherWindows.addEventListener('message', () => endVisit());
   localKey.subscribe(() => endVisit());
   // A page that the browser has kept for its Back button has missed the messages.
@@ -31,7 +36,7 @@ export function checkVisitor({ headers }: Response): void {
   // An answer without the header comes from a proxy, or from before the server knew the visitor.
   const answered = headers.get('meerkat-visitor') ?? tag;
   tag ??= answered;
-  if (answered !== tag && !isChanging) endVisit();
+  if (answered !== tag && !isChanging) endVisit({ state: signedOutState });
 }
 
 /**
@@ -61,11 +66,13 @@ const otherWindows = new BroadcastChannel('meerkat.visitor');
 /** The server's name for the visitor of this page; null before its first answer. */
 let tag: string | null = null;
 let isChanging = false;
+/** The state of the browser's history, which outlasts a reload. */
+const signedOutState = 'signedOut';
 
-function endVisit({ keepsAddress = false } = {}): void {
+function endVisit({ keepsAddress = false, state = '' } = {}): void {
   if (hasVisitEnded.value) return;
   hasVisitEnded.set(true);
   // The address can have a private name.
-  if (!keepsAddress) history.replaceState(null, '', linkTo(route.value.screen));
+  if (!keepsAddress) history.replaceState(state, '', linkTo(route.value.screen));
   location.reload();
 }

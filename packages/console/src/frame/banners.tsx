@@ -4,6 +4,7 @@ import { useContext } from 'preact/hooks';
 import { route } from '../base/navigation.ts';
 import { hasOnlyCertificate, Visit } from '../data/access.ts';
 import type { Query } from '../data/use-query.ts';
+import { wasSignedOut } from '../data/visitor.ts';
 import { formatMoment } from '../language/format.ts';
 import { language, t } from '../language/translate.ts';
 import { Failure } from '../widgets/failure.tsx';
@@ -24,6 +25,11 @@ export function Banners({ cluster: { data, error } }: { cluster: Query<Cluster> 
       </p>
       {data && <Failure error={error} action={other && <ConsoleLink member={other} />} />}
       {isCritical && !error && <Outage cluster={data} />}
+      {wasSignedOut.value && visitor && (!visitor.identity || hasOnlyCertificate(visitor)) && (
+        <Notice tone="warning" isAlert>
+          {t('Your sign-in has ended: it has run out, or this member has restarted.')}
+        </Notice>
+      )}
       {visitor?.identity && (!visitor.proved || visitor.isCredentialUnproved) && (
         <Notice tone="warning" isAlert>
           <Prose

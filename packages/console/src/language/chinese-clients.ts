@@ -85,10 +85,13 @@ export const clientsTexts = {
   'This replaces the present rule of {client}: {effect}.':
     '这将替换 {client} 的现有规则：{effect}。',
   '{client} has no connected session. Check the name.': '{client} 没有已连接的会话。请检查名称。',
-  'This ends all sessions of {client} at once, with their locks and ephemerals. They could not be counted.':
-    '这将立即结束 {client} 的所有会话，其锁和临时节点也随之消失。无法统计会话数量。',
+  'This ends all sessions of {client}, with their locks and ephemerals. They could not be counted.':
+    '这将结束 {client} 的所有会话，其锁和临时节点也随之消失。无法统计会话数量。',
   '{client} has {count} connected {count|session|sessions}. A block ends {count|it|them}, with all locks and ephemerals.':
     '{client} 有 {count} 个已连接的会话。封禁会结束这些会话，其锁和临时节点也随之消失。',
+  'Name a subtree. Without one, the client would lose all access. To stop it, block it.':
+    '请填写子树，否则该客户端将失去所有访问权限。如需停止它，请封禁。',
+  'Limit: {effect}': '限速：{effect}',
   'Remove rule': '移除规则',
   'No rules.': '没有规则。',
   'No rule applies to a superuser.': '规则不适用于超级用户。',

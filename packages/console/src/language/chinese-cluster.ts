@@ -46,6 +46,8 @@ export const clusterTexts = {
   'Requests/s': '请求/秒',
   'Reads/s': '读请求/秒',
   'Writes/s': '写请求/秒',
+  'Before {time}, the charts lack member {id}. A restart loses the past of a member.':
+    '{time} 之前的图表不包含 {id} 号成员。成员重启后会丢失其历史数据。',
   Latency: '延迟',
   'Latency of writes': '写延迟',
   Fsync: '刷盘耗时',

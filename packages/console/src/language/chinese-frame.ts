@@ -91,6 +91,10 @@ export const frameTexts = {
   'Nothing matches.': '没有匹配项。',
   'The next page may have matches.': '下一页可能有匹配项。',
   'Change or clear the filters.': '请修改或清除筛选条件。',
+  'This page is empty now.': '此页现在没有内容。',
+  'The list has become shorter. Go to its first page.': '列表已变短，请返回第一页。',
+  'Your sign-in has ended: it has run out, or this member has restarted.':
+    '你的登录已结束：登录已过期，或本成员已重启。',
   'and {count} more': '另有 {count} 项',
   'just now': '刚刚',
   '{span} ago': '{span}前',

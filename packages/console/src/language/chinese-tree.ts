@@ -149,6 +149,6 @@ export const treeTexts = {
   '“{line}” is no entry yet: it needs a scheme, an id, and letters of cdrwa.':
     '“{line}”还不是有效的条目：需要认证方式、ID 以及 cdrwa 中的字母。',
   'A rule confines you to your subtrees.': '有规则将你限制在自己的子树内。',
-  'Sign in as a user that its ACL names, or open a path that you may read.':
-    '请以其 ACL 中列出的用户登录，或打开你有权读取的路径。',
+  'Its ACL or a rule keeps you out. Sign in as another user, or open a path that you may read.':
+    '其 ACL 或某条规则不允许你访问。请以其他用户登录，或打开你有权读取的路径。',
 };

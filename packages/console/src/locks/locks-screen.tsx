@@ -8,7 +8,7 @@ import { useQuery } from '../data/use-query.ts';
 import { language, type PlainText, t } from '../language/translate.ts';
 import { Switch } from '../widgets/buttons.tsx';
 import { Filter, Pager } from '../widgets/fields.tsx';
-import { Empty, NoMatch, ScreenHeading } from '../widgets/layout.tsx';
+import { Empty, EmptyPage, NoMatch, ScreenHeading } from '../widgets/layout.tsx';
 import { Loaded } from '../widgets/loaded.tsx';
 import { UnlistedMembers } from '../widgets/unlisted-members.tsx';
 import { LocksTable } from './locks-table.tsx';
@@ -60,7 +60,8 @@ export function LocksScreen() {
   );
   const content = ({ locks, total, nowMs }: LockList) => {
     if (locks.length > 0) return <LocksTable locks={locks} nowMs={nowMs} />;
-    if (total > 0 || path || kind || long) return <NoMatch />;
+    if (page && total > 0) return <EmptyPage />;
+    if (total > 0 || path || kind || waiting || long) return <NoMatch />;
     return (
       <Empty icon="locks" title={t('No locks.')}>
         {t('A lock appears here when a client takes one with Curator, kazoo or Meerkat.')}

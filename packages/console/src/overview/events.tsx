@@ -31,7 +31,7 @@ export function Events({ cluster }: { cluster: Cluster }) {
           const text = eventText(event, cluster, language.value);
           return (
             <li key={`${kind} ${timeMs} ${member}`}>
-              <Status tone={event.handedOver ? 'info' : tones[kind]}>
+              <Status tone={event.handedOver ? 'info' : event.wasAway ? 'warning' : tones[kind]}>
                 {session ? <a href={linkTo('clients', { session })}>{text}</a> : text}
               </Status>
               <Time ms={timeMs} />

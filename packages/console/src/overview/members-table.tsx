@@ -66,7 +66,11 @@ function stopAdvice(member: ClusterMember) {
   const { short, sentence } = stopText(member, language.value);
   return (
     <span title={sentence.replaceAll('`', '')}>
-      <Status tone={member.stop.safe ? 'ok' : 'critical'}>{short}</Status>
+      {member.stop.safe && member.state === 'unreachable' ? (
+        <span class="muted">{short}</span>
+      ) : (
+        <Status tone={member.stop.safe ? 'ok' : 'critical'}>{short}</Status>
+      )}
     </span>
   );
 }

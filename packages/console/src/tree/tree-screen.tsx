@@ -157,7 +157,9 @@ function Forbidden({ path }: { path: string }) {
   );
   return (
     <Empty icon="locks" title={title} action={actions}>
-      {t('Sign in as a user that its ACL names, or open a path that you may read.')}
+      {t(
+        'Its ACL or a rule keeps you out. Sign in as another user, or open a path that you may read.',
+      )}
     </Empty>
   );
 }

@@ -66,6 +66,15 @@ export function NoMatch({ hasMore }: { hasMore?: boolean }) {
   );
 }
 
+/** A later page of a list that has shrunk since. */
+export function EmptyPage() {
+  return (
+    <Empty icon="search" title={t('This page is empty now.')}>
+      {t('The list has become shorter. Go to its first page.')}
+    </Empty>
+  );
+}
+
 /** A grid of values. Their keys are translated. */
 export function Facts({ facts }: { facts: Partial<Record<PlainText, ComponentChildren>> }) {
   return (

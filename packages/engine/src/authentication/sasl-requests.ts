@@ -57,6 +57,11 @@ export class SaslRequests {
     }
   }
 
+  /** Whether a connection has begun an exchange that has not ended. */
+  isRunning(connection: ClientConnection): boolean {
+    return this.#running.has(connection);
+  }
+
   /** Ends the exchange of a connection, if it has one. */
   forget(connection: ClientConnection): void {
     this.#running.get(connection)?.exchange.close();

@@ -93,6 +93,8 @@ export class ClientConnection {
   hasCreatedSession = false;
   /** Total time for which it has waited in favour of other clients, ms. */
   waitedMs = 0;
+  /** Total time for which it has waited because a rule limits it, ms. */
+  limitedMs = 0;
   /** Monotonic time until which it counts as heavy, ms. */
   heavyUntilMs: number = Number.NEGATIVE_INFINITY;
   /** Whether it has used up its quota, so that its next request has to wait. */

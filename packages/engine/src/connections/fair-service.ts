@@ -147,7 +147,7 @@ export class FairService {
       const { connection, address } = account;
       if (account.countedMs >= account.limitedUntilMs) {
         connection.waitedMs += nowMs - account.countedMs;
-      }
+      } else connection.limitedMs += nowMs - account.countedMs;
       account.countedMs = nowMs;
       if (this.#mustWait(account)) continue;
       address.hasReleased = true;

@@ -105,7 +105,7 @@ export class ClientIntake implements ReplySink, DispatchHost, OpeningHost, Reply
       this.counters.fairServiceWaits++;
       if (connection.waitedMs >= fairServiceLimits.reportedWaitMs) host.onOverQuota(connection);
     });
-    this.ruleEnforcement = new RuleEnforcement(state, this);
+    this.ruleEnforcement = new RuleEnforcement(state, this, host);
     this.watchEvents = new EventDelivery(state, this, this.connections);
     this.#dispatcher = new RequestDispatcher(state, this);
     this.opening = new SessionOpening(state, this, this.#dispatcher);

@@ -1,5 +1,7 @@
 import { utf8 } from '@meerkat/protocol';
-import type { ClientConnection } from '../connections/client-connection.ts';
+import { ruleLimits } from '../base/limits.ts';
+import type { Clock } from '../base/ports.ts';
+import { type ClientConnection, ConnectionPhase } from '../connections/client-connection.ts';
 import type { ConnectionTable } from '../connections/connection-table.ts';
 import type { FairService } from '../connections/fair-service.ts';
 import type { ClientRules } from '../rules/client-rules.ts';
@@ -13,22 +15,35 @@ interface EnforcementHost {
   readonly fairService: FairService;
   readonly connections: ConnectionTable;
   readonly watchEvents: { onAccessChanged(connection: ClientConnection): void };
+  readonly sasl: { isRunning(connection: ClientConnection): boolean };
   refuse(connection: ClientConnection, kind: string, detail: string): void;
   closeSession(session: Session, xid: number): void;
+}
+
+/** Services of the replica for work that a timer starts. */
+interface TimerHost {
+  readonly clock: Clock;
+  endTurn(): void;
 }
 
 /**
  * Keeps the `rules` of each connection current, and closes the connections of blocked clients. Each
  * member does so for its own clients, whichever program leads.
+ *
+ * A block ends a session when its client comes back with it. That client has seen its connection
+ * close, so it no longer counts on the locks that others get now. A client that stays away loses
+ * its session by the timeout.
  */
 export class RuleEnforcement {
   readonly #state: ReplicaState;
   readonly #host: EnforcementHost;
+  readonly #timers: TimerHost;
   #applied: RuleSet;
   /** Whether a superuser may be known only after the handshake. */
   readonly #hasLateSuperusers: boolean;
 
-  constructor(state: ReplicaState, host: EnforcementHost) {
+  constructor(state: ReplicaState, host: EnforcementHost, timers: TimerHost) {
+    this.#timers = timers;
     this.#state = state;
     this.#host = host;
     this.#applied = state.rules.inForce;
@@ -55,14 +70,30 @@ export class RuleEnforcement {
   }
 
   /**
-   * Applies the rules to a new connection. A superuser with a password can come from a blocked
-   * address, so some of these connections stay until their first request has shown who they are.
+   * Applies the rules to a new connection. Some blocked ones stay for their handshake, which may
+   * name a session to end. And a superuser with a password can come from a blocked address.
    */
   onOpened(connection: ClientConnection): void {
     if (!this.#update(connection)) return;
-    const rules = this.#applied.of(connection.authIds);
-    if (this.#hasLateSuperusers && rules?.admitsSignIn(connection.openedMs) === true) return;
+    if (this.#applied.of(connection.authIds)?.admitsSignIn(connection.openedMs) === true) return;
     this.#host.refuse(connection, 'blocked', detail);
+  }
+
+  /** Whether a connection may have a new session. Closes a blocked one that cannot sign in. */
+  admitsNewSession(connection: ClientConnection): boolean {
+    if (connection.rules?.isBlocked !== true || this.#hasLateSuperusers) return true;
+    this.#host.refuse(connection, 'blocked', detail);
+    return false;
+  }
+
+  /** Ends the session that a blocked client has resumed, unless it signs in as a superuser. */
+  onResumed(connection: ClientConnection): void {
+    if (connection.rules?.isBlocked !== true) return;
+    if (!this.#hasLateSuperusers) return this.reject(connection);
+    // Timers run before the sockets are read. With two, a stall of this member costs no sign-in.
+    const afterHalf = (onTimer: () => void): void =>
+      void this.#timers.clock.startTimer(ruleLimits.signInMs / 2, { onTimer }, 0);
+    afterHalf(() => afterHalf(() => this.#rejectIfIdle(connection)));
   }
 
   /** Applies the rules to a connection that may have gained an identity. */
@@ -78,9 +109,19 @@ export class RuleEnforcement {
    * Otherwise each attempt would extend the session, and keep its locks.
    */
   reject(connection: ClientConnection): void {
-    const { session } = connection;
+    const { session, hasCreatedSession } = connection;
     this.#host.refuse(connection, 'blocked', detail);
-    if (session !== null) this.#host.closeSession(session, CloseXid.operator);
+    if (session === null) return;
+    this.#host.closeSession(session, hasCreatedSession ? CloseXid.refused : CloseXid.operator);
+  }
+
+  /** A connection that has sent something is rejected or admitted when that runs. */
+  #rejectIfIdle(connection: ClientConnection): void {
+    const { phase, rules, backlog, deferredCount } = connection;
+    if (phase === ConnectionPhase.closed || rules?.isBlocked !== true) return;
+    if ((backlog?.length ?? 0) + deferredCount > 0 || this.#host.sasl.isRunning(connection)) return;
+    this.reject(connection);
+    this.#timers.endTurn();
   }
 
   /**

@@ -36,6 +36,7 @@ import type { ReplicaState } from '../transactions/replica-state.ts';
 import { checkHandshake, readHandshake, writeHandshakeAnswer } from './handshake.ts';
 import type { ReplyWriter } from './reply-writer.ts';
 import type { RequestDispatcher } from './request-dispatcher.ts';
+import type { RuleEnforcement } from './rule-enforcement.ts';
 
 /** Services of `ClientIntake` that `SessionOpening` uses. */
 export interface OpeningHost {
@@ -44,6 +45,7 @@ export interface OpeningHost {
   readonly counters: ServerCounters;
   readonly clock: TurnClock;
   readonly touchedSessions: TouchedSessions;
+  readonly ruleEnforcement: RuleEnforcement;
   readonly isServing: boolean;
   readonly isReadOnly: boolean;
   /** Whether another session may be created or renewed now. */
@@ -129,6 +131,7 @@ export class SessionOpening {
     const outcome = checkHandshake(this.#state, request, this.#dispatcher.pipeline);
     if (outcome.kind === 'refused')
       return this.#host.refuse(connection, 'handshake', outcome.reason);
+    if (outcome.kind === 'new' && !this.#host.ruleEnforcement.admitsNewSession(connection)) return;
     if (!this.#host.admitSession(outcome.kind !== 'new')) {
       return this.#host.refuse(
         connection,
@@ -286,6 +289,7 @@ export class SessionOpening {
     const isApplied = newestPendingSequence < pipeline.pending.oldestSequence;
     if (isApplied) connection.phase = ConnectionPhase.open;
     else connection.newestPendingSequence = newestPendingSequence;
+    this.#host.ruleEnforcement.onResumed(connection);
   }
 
   /**

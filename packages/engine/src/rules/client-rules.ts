@@ -1,4 +1,7 @@
 import type { EventType, JuteReader, OpCode } from '@meerkat/protocol';
+import type { LimitRule } from './rule-format.ts';
+
+export type Rates = Pick<LimitRule, 'requestsPerSecond' | 'bytesPerSecond'>;
 
 /** All rules that apply to the identities of a client. Paths are `bytes[start, end)`. */
 export interface ClientRules {
@@ -9,6 +12,8 @@ export interface ClientRules {
   readonly hidesPaths: boolean;
   /** Names the subtrees that it is confined to, in order to compare them; '' for none. */
   readonly readable: string;
+  /** The lowest rates of its limits; null without a limit. */
+  readonly limit: Rates | null;
   /** Whether it may read a znode. The ACL applies as well. */
   mayRead(bytes: Uint8Array, start: number, end: number): boolean;
   /** Whether it may change a znode. */

@@ -3,7 +3,7 @@ import { addressMatcher, parseAddress } from '../access/addresses.ts';
 import { userName } from '../access/masking.ts';
 import { Budget } from '../base/budget.ts';
 import { ruleLimits } from '../base/limits.ts';
-import type { ClientRules } from './client-rules.ts';
+import type { ClientRules, Rates } from './client-rules.ts';
 import { Confinement } from './confinement.ts';
 import { allowsWrite, type PathRule } from './path-rule.ts';
 import { ReaderZones } from './reader-zones.ts';
@@ -87,6 +87,7 @@ export class MatchedRules implements ClientRules {
   readonly isConfined: boolean;
   readonly hidesPaths: boolean;
   readonly readable: string;
+  readonly limit: Rates | null;
   readonly #blocks: readonly Budget[];
   readonly #rates: readonly Rate[];
   readonly #pathRules: readonly PathRule[];
@@ -96,6 +97,7 @@ export class MatchedRules implements ClientRules {
     this.#rates = entries.flatMap(({ rates }) => rates ?? []);
     const confinements = entries.flatMap(({ confinement }) => confinement ?? []);
     this.#pathRules = exclusion === null ? confinements : [...confinements, exclusion];
+    this.limit = lowestRates(entries.flatMap(({ limit }) => limit ?? []));
     this.isBlocked = this.#blocks.length > 0;
     this.isConfined = confinements.length > 0;
     this.hidesPaths = this.#pathRules.length > 0;
@@ -136,7 +138,7 @@ export class MatchedRules implements ClientRules {
     return waitMs;
   }
 
-  /** Whether a blocked client may get a session now, in order to sign in as a superuser. */
+  /** Whether a blocked client may send its handshake now. */
   admitsSignIn(nowMs: number): boolean {
     return this.#blocks.every((signIns) => signIns.take(1000 / ruleLimits.signInsPerSecond, nowMs));
   }
@@ -145,6 +147,7 @@ export class MatchedRules implements ClientRules {
 /** The state of one rule, which all its connections share. */
 interface Entry {
   readonly signIns?: Budget;
+  readonly limit?: Rates;
   readonly rates?: readonly Rate[];
   readonly confinement?: Confinement;
   /** Names the subtrees of `confinement`. */
@@ -164,10 +167,21 @@ function entryOf(rule: Rule): Entry {
   const { requestsPerSecond = Infinity, bytesPerSecond = Infinity } = rule;
   const { burstMs } = ruleLimits;
   return {
+    limit: rule,
     rates: [
       { budget: new Budget(burstMs), requestMs: 1000 / requestsPerSecond, byteMs: 0 },
       { budget: new Budget(burstMs), requestMs: 0, byteMs: 1000 / bytesPerSecond },
     ],
+  };
+}
+
+function lowestRates(limits: readonly Rates[]): Rates | null {
+  if (limits.length === 0) return null;
+  const requests = Math.min(...limits.map((each) => each.requestsPerSecond ?? Infinity));
+  const bytes = Math.min(...limits.map((each) => each.bytesPerSecond ?? Infinity));
+  return {
+    ...(requests < Infinity && { requestsPerSecond: requests }),
+    ...(bytes < Infinity && { bytesPerSecond: bytes }),
   };
 }
 

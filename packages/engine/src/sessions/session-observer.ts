@@ -47,6 +47,7 @@ export type ClosingSide = 'client' | 'member';
 
 /**
  * The cxid of a closeSession that no client has sent. ZooKeeper uses 0 for all of them. No client
- * library uses the second value, so it tells every member that the session has not expired.
+ * library uses the other values, so they tell every member that the session has not expired.
+ * `refused` is for a session that a block has ended on its first connection, at the sign-in.
  */
-export const CloseXid = { expired: 0, operator: -64 } as const;
+export const CloseXid = { expired: 0, operator: -64, refused: -66 } as const;

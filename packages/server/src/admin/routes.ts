@@ -54,7 +54,7 @@ export async function createRoutes(services: Services): Promise<Api> {
     endWithVisitor(api);
     openApiRoute(api, admin.settings.version);
     cluster.addApi(api);
-    historyRoute(api, services.samples, others);
+    historyRoute(api, services.samples, others, admin.settings.serverId);
     signInRoutes(api, admin, identities);
     wordRoutes(api, admin);
     jobs.add(api);

@@ -57,8 +57,8 @@ export interface NodeNetworkOptions {
   readonly takeRequestUnits?: () => number;
   /** Whether TLS handshakes wait for the processor. Default: never. */
   readonly hasTlsBacklog?: () => boolean;
-  /** Whether a connection is closed at its first bytes, be they a word. Default: never. */
-  readonly refuses?: (connection: ClientConnection) => boolean;
+  /** Whether a connection is closed at its first bytes: a handshake or a word. Default: never. */
+  readonly refuses?: (connection: ClientConnection, isHandshake: boolean) => boolean;
   /** Time limit for the connect request, ms. */
   readonly handshakeTimeoutMs: number;
   /** Called after a connection was closed. */
@@ -239,7 +239,7 @@ export class NodeNetwork implements Network, ConnectionEvents {
     if (connection.missingBytes > 0) return;
     const code = connection.head;
     const { words, events, turn, refuses } = this.#options;
-    if (refuses?.(connection) === true) return this.destroy(connection.id);
+    if (refuses?.(connection, !words.isWord(code)) === true) return this.destroy(connection.id);
     if (words.isWord(code)) {
       connection.phase = Phase.wordArgument;
       connection.missingBytes = words.argumentBytes(code);

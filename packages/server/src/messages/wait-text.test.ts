@@ -53,10 +53,25 @@ test('a member without a Kerberos ticket does not blame the others', () => {
   assert.equal(wait?.seemsUnlisted, false);
 });
 
+test('the remedy asks for no more members than the quorum lacks', () => {
+  const view = new QuorumView(quorumVerifierOf(parseQuorumConfig(linesOf(1, 2, 3, 4, 5)), null));
+  const remedyWith = (...looking: number[]) => {
+    const voters = [1, 2, 4, 5].map((sid) => ({
+      sid,
+      failure: looking.includes(sid) ? null : 'ECONNREFUSED',
+      vote: null,
+      ...(looking.includes(sid) && voteOf(PeerState.looking, 1, 2, 3, 4, 5)),
+    }));
+    return leaderWaitText(waitOf({}, { view, voters }));
+  };
+  assert.match(remedyWith(), /Start 2 of the servers 1, 2, 4, 5, or open/);
+  assert.match(remedyWith(5), /Start server 1 or server 2 or server 4, or open/);
+});
+
 test('each cause of a wait has its own words and remedy', () => {
   assert.equal(
     leaderWaitText(waitOf({ failure: 'ECONNREFUSED' })),
-    'Server 3 needs 2 of the voters 1, 2, 3. Of the others, server 1 at zk1:3888 refuses the connection; server 2 at zk2:3888 refuses the connection. Start server 1 and server 2, or open the election port there.',
+    'Server 3 needs 2 of the voters 1, 2, 3. Of the others, server 1 at zk1:3888 refuses the connection; server 2 at zk2:3888 refuses the connection. Start server 1 or server 2, or open the election port there.',
   );
   for (const [wait, expected] of [
     [waitOf({ failure: 'ETIMEDOUT' }), /does not answer in time\. Check the machine/],

@@ -342,18 +342,41 @@ function remedyOf(wait: LeaderWait, hasFiles: boolean): string[] {
     const address = addressText(view, leader, 'quorumPort');
     return [`Check the leader's quorum port, ${address}, and the logs of both members.`];
   }
-  const found = contactRemedy(voters, wait);
+  const found = contactRemedy(voters, wait, hasFiles ? Infinity : lackingVoters(wait));
   return found.length > 0 || hasFiles
     ? found
     : ['Check the quorum ports, and the logs of the others.'];
 }
 
-/** Returns the first of `remedies` that fits a voter. */
-function contactRemedy(voters: readonly VoterContact[], wait: LeaderWait): string[] {
+/** Returns how many more voters make a quorum; Infinity if it matters which ones they are. */
+function lackingVoters(wait: LeaderWait): number {
+  const { view, self, voters } = wait;
+  const { voters: ids, config } = view.current;
+  const hasOtherVoters = view.lastSeen !== null && view.lastSeen.voters.join() !== ids.join();
+  if (config.groups !== null || hasOtherVoters) return Infinity;
+  const looking = voters.filter((voter) => findingOf(voter, wait) === 'looking');
+  const lacking = Math.floor(ids.length / 2) + 1 - looking.length - Number(ids.includes(self.id));
+  return lacking > 0 ? lacking : Infinity;
+}
+
+/**
+ * Returns the first of `remedies` that fits a voter.
+ *
+ * @param lacking the number of voters that have to start
+ */
+function contactRemedy(
+  voters: readonly VoterContact[],
+  wait: LeaderWait,
+  lacking = Infinity,
+): string[] {
   const own = addressText(wait.view, wait.self.id, 'electionPort') || 'this member';
   const fitting = Object.entries(remedies).flatMap(([finding, remedy]) => {
     const ids = voters.filter((voter) => findingOf(voter, wait) === finding).map(({ sid }) => sid);
-    return ids.length === 0 ? [] : remedy(`server ${ids.join(' and server ')}`, own);
+    if (ids.length === 0) return [];
+    if (finding !== 'refused' || lacking >= ids.length)
+      return remedy(`server ${ids.join(' and server ')}`, own);
+    const some = `${lacking} of the servers ${ids.join(', ')}`;
+    return remedy(lacking === 1 ? `server ${ids.join(' or server ')}` : some, own);
   });
   return fitting.slice(0, 1);
 }

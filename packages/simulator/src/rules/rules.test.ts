@@ -12,6 +12,8 @@ import { ErrorCode, OpCode, Secret, utf8 } from '@meerkat/protocol';
 import { ScriptedClient, type ScriptedConnection, saslStepMs } from '@meerkat/world';
 import { InProcessServer } from '@meerkat/world/node';
 import { ScriptedCluster } from '../ensemble/scripted-cluster.ts';
+import { ClusterConnection } from '../members/cluster-connection.ts';
+import type { EnsembleMember } from '../members/ensemble-member.ts';
 import { removeRecursive, tryRemove } from '../model/keeper-operations.ts';
 import {
   acl,
@@ -139,6 +141,89 @@ test('a block closes connections and refuses new ones until its end', () => {
   }
   server.advance(3000);
   assert.equal(open(address, blocked.session).call(...exists('/')).err, ok);
+});
+
+test('an idle client at a blocked address cannot keep its lock by connecting again', () => {
+  const { server, open, superuser } = start();
+  const holder = open();
+  holder.call(...ephemeral('/lock'));
+  store(superuser, { kind: 'block', client, untilMs: server.clock.wallMs() + 2000 });
+  const again = open(address, holder.session);
+  server.advance(1100);
+  assert.ok(again.isClosed);
+  assert.equal(superuser.call(...exists('/lock')).err, noNode);
+});
+
+test('a superuser that resumes its session from a blocked address keeps its lock', () => {
+  const { server, open, superuser } = start();
+  const holder = signIn(open());
+  holder.call(...ephemeral('/lock'));
+  store(superuser, { kind: 'block', client });
+  holder.disconnect();
+  const again = open(address, holder.session);
+  server.advance(900);
+  signIn(again);
+  server.advance(2000);
+  assert.equal(again.call(...exists('/lock')).err, ok);
+});
+
+for (const blocked of [client, 'x509:CN=ann']) {
+  test(`among certificates, a block of ${blocked} ends its session and opens no other`, () => {
+    const access = { ...defaultReplicaConfig.access, x509Enabled: true, x509Superuser: 'CN=admin' };
+    const server = new InProcessServer({ config: { access } }).start();
+    const open = (name: string, from: string, session: Client['session'] = null) => {
+      const port = {
+        connect: () => server.network.connect(from, [{ scheme: 'x509', id: `CN=${name}` }]),
+        settle: () => server.settle(),
+        advance: (ms: number) => server.advance(ms),
+      };
+      return ScriptedClient.open(port, { session, timeOut: 40_000 });
+    };
+    const [superuser, holder] = [open('admin', address), open('ann', address)];
+    const neighbour = open('bob', '10.0.0.2');
+    holder.call(...ephemeral('/lock'));
+    neighbour.call(...ephemeral('/other'));
+    store(superuser, { kind: 'block', client: blocked });
+    assert.ok(open('ann', address, holder.session).isClosed && open('ann', address).isClosed);
+    assert.equal(superuser.call(...exists('/lock')).err, noNode);
+    neighbour.disconnect();
+    assert.equal(open('bob', '10.0.0.2', neighbour.session).call(...exists('/other')).err, ok);
+    assert.equal(server.replica.state.sessions.count, 2);
+  });
+}
+
+test('a block ends a session at whichever member its client comes back', () => {
+  const cluster = new ScriptedCluster({ observers: 1, config: { digestAuth } }).start();
+  const superuser = signIn(cluster.open(cluster.leader));
+  const network = cluster.fabric.networkOf(address, cluster.clientClock);
+  const open = (member: EnsembleMember, session: Client['session'] = null) => {
+    const connect = () => new ClusterConnection(network, member.host);
+    return ScriptedClient.open({ ...cluster.server(member), connect }, { session });
+  };
+  const holders = cluster.members.map(() => open(cluster.first('following')));
+  for (const [at, holder] of holders.entries()) holder.call(...ephemeral(`/lock${at}`));
+  store(superuser, { kind: 'block', client });
+  cluster.advance(100);
+  assert.ok(holders.every(({ isClosed }) => isClosed));
+  for (const [at, member] of cluster.members.entries()) open(member, holders[at]?.session);
+  cluster.advance(1200);
+  for (const at of holders.keys())
+    assert.equal(superuser.call(...exists(`/lock${at}`)).err, noNode);
+});
+
+test('the wait for a limit is counted apart from the wait in favour of others', () => {
+  const { server, open } = start(
+    { kind: 'limit', client, requestsPerSecond: 100 },
+    { kind: 'limit', client: 'ip:10.0.0.0/24', requestsPerSecond: 500, bytesPerSecond: 1e6 },
+  );
+  const limited = open();
+  for (let i = 0; i < 300; i++) limited.send(...exists('/'));
+  server.advance(1000);
+  const { rules, limitedMs, waitedMs } =
+    [...server.replica.intake.connections.all()].find((each) => each.address === address) ??
+    assert.fail();
+  assert.deepEqual(rules?.limit, { requestsPerSecond: 100, bytesPerSecond: 1e6 });
+  assert.ok(limitedMs > 900 && waitedMs < 100, `${limitedMs} ms and ${waitedMs} ms`);
 });
 
 for (const [user, request] of [

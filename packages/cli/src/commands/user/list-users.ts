@@ -20,16 +20,26 @@ interface ListedUser {
   readonly identity: string;
   /** `notAdmitted`: the record has the user, but the ACL of `/` has not. */
   readonly state: 'superuser' | 'admitted' | 'notAdmitted' | 'blocked';
-  /** Null if it is not confined. */
+  /** The first of `write` that is reserved for it; else null. */
   readonly subtree: string | null;
+  /** The subtrees that it may write; null if it is not confined. */
+  readonly write: readonly string[] | null;
+  /** The subtrees that it may only read; null if it is not confined. */
+  readonly read: readonly string[] | null;
 }
 
 const columns: readonly Column<ListedUser>[] = [
   { title: 'USER', cell: ({ name }) => name },
   { title: 'IDENTITY', cell: ({ identity }) => identity },
   { title: 'STATE', cell: ({ state }) => (state === 'notAdmitted' ? 'not admitted' : state) },
-  { title: 'CONFINED TO', cell: ({ subtree }) => subtree },
+  { title: 'MAY WRITE', cell: writeCell },
+  { title: 'MAY ALSO READ', cell: ({ read }) => read?.join(' ') || null },
 ];
+
+function writeCell({ state, write }: ListedUser): string {
+  if (state === 'superuser') return 'everything';
+  return write === null ? 'not confined' : write.join(' ') || 'nothing';
+}
 
 /** Runs `meerkat user list`. It shows what the ensemble enforces, whatever a folder says. */
 export function listUsers(options: FolderOptions): Promise<void> {
@@ -76,9 +86,9 @@ async function clientAddresses(connection: Target, options: TargetOptions): Prom
 }
 
 async function usersIn(record: EnsembleRecord): Promise<ListedUser[]> {
-  const { admitted, blocked, hasSuperuser } = await readAccess(record.zk);
+  const { admitted, blocked, confined, confinements, hasSuperuser } = await readAccess(record.zk);
   const recorded = (await record.manifest())?.manifest.users ?? [];
-  const others = [...new Set([...admitted.users, ...recorded, ...blocked])].sort();
+  const others = [...new Set([...admitted.users, ...recorded, ...blocked, ...confined])].sort();
   const stateOf = (name: string): ListedUser['state'] => {
     if (name === superuser) return 'superuser';
     if (blocked.includes(name)) return 'blocked';
@@ -89,5 +99,7 @@ async function usersIn(record: EnsembleRecord): Promise<ListedUser[]> {
     identity: `x509:CN=${name}`,
     state: stateOf(name),
     subtree: subtreeOf(name, admitted) ?? null,
+    write: confinements.get(name)?.write ?? null,
+    read: confinements.get(name)?.read ?? null,
   }));
 }

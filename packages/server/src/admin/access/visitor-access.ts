@@ -75,8 +75,8 @@ export class VisitorAccess implements TreeObserver {
     if (!this.#isConfined(visitor)) return;
     throw new ApiError(
       'NOAUTH',
-      'A rule confines you to your subtrees, and this request is not limited to them.',
-      'Sign in as a superuser, or as a user that is not confined.',
+      'A rule confines you to your subtrees, and this request concerns the whole server.',
+      'Sign in as a superuser.',
     );
   }
 

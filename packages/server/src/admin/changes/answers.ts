@@ -48,19 +48,24 @@ export class ChangeAnswers {
   readableAfter(visitor: Visitor, purpose: 'read' | 'undo'): number {
     const context = this.#context;
     const { access, commits, config } = context;
-    access.requireUnconfined(visitor);
+    access.requireAdmitted(visitor);
     commits.requireCommittedAcls();
     if (isSuperuser(visitor)) return 0;
     const isOpen = purpose === 'read' || config.admin.options.writes === 'open';
     const sinceZxid = access.hasHiddenPaths(visitor) ? Infinity : access.publicSinceZxid;
     if (isOpen && sinceZxid !== Infinity) return sinceZxid;
     if (purpose === 'undo') auditCommand(context, visitor, 'undo', 'failure');
-    const open = isOpen ? '' : ' For development, admin.writes=open admits all visitors.';
-    throw new ApiError(
-      visitor.ids.length > 1 ? 'NOAUTH' : 'NOTSIGNEDIN',
-      `Only a superuser can ${purpose === 'read' ? 'read old values' : 'undo changes'} over HTTP.`,
-      `Use a superuser's certificate or password, or run the command on a member with --source and its zoo.cfg. An ensemble without a superuser gets one from meerkat adopt.${open}`,
-    );
+    const action = purpose === 'read' ? 'read old values' : 'undo changes';
+    const hint =
+      "Use a superuser's certificate or password, or run the command on a member with --source and its zoo.cfg. An ensemble without a superuser gets one from meerkat adopt.";
+    if (access.hasHiddenPaths(visitor)) {
+      const message = `You cannot ${action} over HTTP, not even in your own subtrees: that reads the log of all znodes, and a rule keeps some of them from you.`;
+      throw new ApiError('NOAUTH', message, hint);
+    }
+    const open =
+      sinceZxid === Infinity ? '' : ' For development, admin.writes=open admits all visitors.';
+    const code = visitor.ids.length > 1 ? 'NOAUTH' : 'NOTSIGNEDIN';
+    throw new ApiError(code, `Only a superuser can ${action} over HTTP.`, hint + open);
   }
 
   /** @param named the path in the request */

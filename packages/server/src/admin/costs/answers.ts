@@ -1,4 +1,6 @@
 import type { SubtreeSize } from '@meerkat/api';
+import { noNode } from '@meerkat/engine';
+import { parentOf } from '@meerkat/protocol';
 import type { AdminContext } from '../access/admin-context.ts';
 import type { Sliced } from '../base/query-types.ts';
 import type { Visitor } from '../base/visitor.ts';
@@ -30,12 +32,18 @@ export class CostAnswers {
     return !this.#context.access.mayReadAll(visitor);
   }
 
-  /** Returns the first `limit` of the paths that the visitor can read. */
+  /**
+   * Returns the first `limit` of the paths that the visitor can read. A name whose parent is gone
+   * may have been private, and no ACL is left to tell.
+   */
   *readablePaths(visitor: Visitor, paths: readonly string[], limit: number): Sliced<string[]> {
+    const { access, replica } = this.#context;
     const readable: string[] = [];
     for (const path of paths) {
       if (readable.length === limit) break;
-      if (this.#context.access.maySeeZnode(visitor, path)) readable.push(path);
+      const hasParent =
+        path === '/' || replica.state.tree.znodes.findString(parentOf(path)) !== noNode;
+      if (hasParent && access.maySeeZnode(visitor, path)) readable.push(path);
       yield;
     }
     return readable;

@@ -15,6 +15,7 @@ function meterOf() {
     sendCount: 0,
     transferredBytes: 0,
     waitedMs: 0,
+    limitedMs: 0,
     settledUnits: 0,
     unsettledUnits: 0,
     pendingBytes: 0,
@@ -64,6 +65,22 @@ for (const [rounds, tolerance] of [
     }
   });
 }
+
+test('the busiest znode is named at any depth, among more names than are kept', () => {
+  const { meter, seconds } = meterOf();
+  let count = 0;
+  seconds(4, 0, () => {
+    for (let round = 0; round < 20_000; round++) {
+      meter.onCost(requestOf(`/app/jobs/${count++}`), 1, 20, 20);
+      if (round % 10 === 0) meter.onCost(requestOf('/app/deep/er/big'), 1, 400, 5000);
+    }
+  });
+  const busiest = meter.rates().subtree.sort(([, a], [, b]) => b.bytesPerSecond - a.bytesPerSecond);
+  assert.deepEqual(
+    busiest.slice(0, 4).map(([path]) => path),
+    ['/app', '/app/deep', '/app/deep/er/big', '/app/jobs'],
+  );
+});
 
 test('the rate of a connection is that of the last seconds, whenever it was last asked for', () => {
   const { seconds, rate } = meterOf();

@@ -1,4 +1,4 @@
-import type { CostRates } from '@meerkat/api';
+import type { CostRates, Session } from '@meerkat/api';
 import {
   type ClientConnection,
   type ClientRequest,
@@ -10,7 +10,7 @@ import {
 } from '@meerkat/engine';
 import { adminLimits } from '../base/limits.ts';
 import type { ConnectionRates, MemberRates } from '../inquiries/questions.ts';
-import { noTotals, ratesBetween } from '../sessions/request-rates.ts';
+import { noTotals, rateBetween, ratesBetween } from '../sessions/request-rates.ts';
 import { type Totals, totalsOf, unitMs, usersOf } from '../sessions/session-facts.ts';
 import { CostTable, type Group, groups } from './cost-table.ts';
 import { subtreesOf } from './subtrees.ts';
@@ -82,11 +82,16 @@ export class CostMeter implements CostObserver, TimerListener {
   }
 
   /** Returns the rates of one connection in the last periods. */
-  ratesOfConnection(connection: ClientConnection): ConnectionRates {
+  ratesOfConnection(connection: ClientConnection): ConnectionRates & Pick<Session, 'limit'> {
     const { startMs } = this.#periods.at(-1) as Period;
     const spanMs = this.#clock.monotonicMs() - Math.max(startMs, connection.openedMs);
     const before = totalsAt(startMs, this.#marks.get(connection));
-    return ratesBetween(before, totalsOf(connection), spanMs);
+    const limit = connection.rules?.limit;
+    const waitMsPerSecond = rateBetween(before.limitedMs, connection.limitedMs, spanMs);
+    return {
+      ...ratesBetween(before, totalsOf(connection), spanMs),
+      ...(limit && { limit: { ...limit, waitMsPerSecond } }),
+    };
   }
 
   /** The load of the address that costs most. */

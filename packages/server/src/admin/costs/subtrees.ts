@@ -3,8 +3,8 @@ import { decodeUtf8, OpCode } from '@meerkat/protocol';
 import { adminLimits } from '../base/limits.ts';
 
 /**
- * Returns the subtrees that a request counts for: that of the first name in its path, and that of
- * the second one if it has children. A multi counts for its first operation.
+ * Returns the paths that a request counts for: its subtrees of the first two levels, and its own
+ * znode. A multi counts for its first operation.
  */
 export function subtreesOf({ type, reader, start }: ClientRequest): string[] {
   const { bytes, view, end } = reader;
@@ -18,8 +18,7 @@ export function subtreesOf({ type, reader, start }: ClientRequest): string[] {
   for (let at = pathStart + 1; at < searchEnd && subtrees.length < 2; at++) {
     if (bytes[at] === slash) subtrees.push(decodeUtf8(bytes, pathStart, at));
   }
-  const isTopLevel = subtrees.length === 0 && searchEnd === pathEnd;
-  return isTopLevel ? [decodeUtf8(bytes, pathStart, pathEnd)] : subtrees;
+  return searchEnd === pathEnd ? [...subtrees, decodeUtf8(bytes, pathStart, pathEnd)] : subtrees;
 }
 
 const headerBytes = 8;

@@ -1,4 +1,4 @@
-import type { Change, CostRates, History, Session } from '@meerkat/api';
+import type { Change, Client, CostRates, History, Session } from '@meerkat/api';
 import type { SessionEnd } from '../channel/notices.ts';
 
 /**
@@ -12,6 +12,8 @@ export interface MemberQuestions {
   costs(): Promise<MemberRates>;
   /** Its records of ended sessions. */
   ends(): Promise<SessionEnd[]>;
+  /** The last clients that it has seen of these sessions, also before its start, by id. */
+  clients(ids: readonly string[]): Promise<[string, Client][]>;
   /** The time since its start. */
   uptimeMs(): Promise<number>;
   /** For each transaction: its own note as leader, and the last client that it has seen. */

@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import type { History } from '@meerkat/api';
-import { joinHistories } from './ensemble-history.ts';
+import { joinHistories, lateMembers } from './ensemble-history.ts';
 
 function historyOf(timesMs: number[], requests: number, latencyMs: number | null): History {
   const series = {
@@ -27,6 +27,14 @@ test('a member that has just started shows the past of the others', () => {
   assert.deepEqual([timesMs[0], timesMs.at(-1)], [2000, 6000]);
   assert.deepEqual([series.requestsPerSecond?.[0], series.requestsPerSecond?.at(-1)], [10, 11]);
   assert.deepEqual([series.latencyP99Ms?.[0], series.latencyP99Ms?.at(-1)], [null, 3]);
+});
+
+test('a member is named if the first points lack it, and not for a moment of delay', () => {
+  const old = historyOf([1000, 2000, 3000, 4000, 5000, 6000], 10, null);
+  const members = [old, historyOf([2500], 1, 1), historyOf([6000], 1, 1), null].map(
+    (history, id) => ({ id, history }),
+  );
+  assert.deepEqual(lateMembers(old, members, 6500), [{ id: '2', sinceMs: 6000 }]);
 });
 
 test('members without points give an empty history', () => {

@@ -7,10 +7,12 @@ import type { SampleFeed } from './sample-feed.ts';
 export class EnsembleHistory {
   readonly #feed: SampleFeed;
   readonly #others: OtherMembers;
+  readonly #ownId: number;
   /** By the length of the history. */
   readonly #asked = new Map<number, { untilMs: number; readonly answers: Promise<Answer[]> }>();
 
-  constructor(feed: SampleFeed, others: OtherMembers) {
+  constructor(feed: SampleFeed, others: OtherMembers, ownId: number) {
+    this.#ownId = ownId;
     this.#feed = feed;
     this.#others = others;
   }
@@ -23,8 +25,11 @@ export class EnsembleHistory {
     );
     const own = this.#feed.history(names, seconds);
     const others = answers.flatMap(({ history }) => history ?? []);
+    const joined =
+      others.length === 0 ? own : joinHistories(own, others, Date.now() - 1000 * seconds);
     return {
-      ...(others.length === 0 ? own : joinHistories(own, others, Date.now() - 1000 * seconds)),
+      ...joined,
+      lateMembers: lateMembers(joined, [{ id: this.#ownId, history: own }, ...answers], Date.now()),
       missingMembers: answers.filter(({ history }) => history === null).map(({ name }) => name),
     };
   }
@@ -35,11 +40,11 @@ export class EnsembleHistory {
     const answers = Promise.all(
       this.#others.places.map(async ({ id, name }): Promise<Answer> => {
         const result = await this.#others.ask(id, 'history', seconds);
-        if (typeof result === 'string') return { name, history: null };
+        if (typeof result === 'string') return { id, name, history: null };
         // The clocks of the members may differ.
         const offsetMs = Date.now() - result.answer.nowMs;
         const timesMs = result.answer.timesMs.map((timeMs) => timeMs + offsetMs);
-        return { name, history: { ...result.answer, timesMs } };
+        return { id, name, history: { ...result.answer, timesMs } };
       }),
     ).finally(() => {
       asked.untilMs = performance.now() + adminLimits.sampleIntervalMs;
@@ -51,6 +56,7 @@ export class EnsembleHistory {
 }
 
 interface Answer {
+  readonly id: number;
   readonly name: string;
   readonly history: History | null;
 }
@@ -68,8 +74,7 @@ export function joinHistories(own: History, others: readonly History[], sinceMs:
   const timesMs: number[] = [];
   for (let at = Math.floor(firstMs / stepMs); at <= lastMs / stepMs; at++)
     timesMs.push(at * stepMs);
-  // The newest point of another member is as old as its answer, plus up to a step.
-  const nearMs = stepMs + 2 * adminLimits.sampleIntervalMs;
+  const nearMs = nearMsOf(own);
   const places = all.map((history) => nearestPlaces(history.timesMs, timesMs, nearMs));
   const series: History['series'] = {};
   for (const name of Object.keys(own.series)) {
@@ -82,6 +87,25 @@ export function joinHistories(own: History, others: readonly History[], sinceMs:
     });
   }
   return { stepSeconds, timesMs, series };
+}
+
+/** Returns the members that the first points of `joined` lack: a start loses a member's past. */
+export function lateMembers(
+  joined: History,
+  members: readonly Pick<Answer, 'id' | 'history'>[],
+  nowMs: number,
+): NonNullable<History['lateMembers']> {
+  const firstMs = joined.timesMs[0] ?? Infinity;
+  return members.flatMap(({ id, history }) => {
+    const sinceMs = Math.round(history?.timesMs[0] ?? nowMs);
+    const isLate = history !== null && sinceMs - firstMs > nearMsOf(joined);
+    return isLate ? [{ id: String(id), sinceMs }] : [];
+  });
+}
+
+/** The newest point of another member is as old as its answer, plus up to a step. */
+function nearMsOf({ stepSeconds }: History): number {
+  return 1000 * stepSeconds + 2 * adminLimits.sampleIntervalMs;
 }
 
 /** Returns for each wanted time the position of the nearest point; -1 if none is near. */

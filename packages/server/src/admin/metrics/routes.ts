@@ -21,8 +21,13 @@ export function metricsRoute(root: Api, admin: Admin, feed: SampleFeed): void {
 }
 
 /** Adds `/history` to the API. */
-export function historyRoute(api: Api, feed: SampleFeed, others: OtherMembers): void {
-  const ensemble = new EnsembleHistory(feed, others);
+export function historyRoute(
+  api: Api,
+  feed: SampleFeed,
+  others: OtherMembers,
+  ownId: number,
+): void {
+  const ensemble = new EnsembleHistory(feed, others, ownId);
   const summary = 'Points for charts of this member, or of the ensemble';
   const schema = { summary, querystring: HistoryQuery, response: { 200: History } };
   api.get('/history', { schema }, async ({ query }) => {

@@ -93,9 +93,17 @@ function withExpected(rules: readonly Rule[], body: RuleRemoval): readonly Rule[
   throw new ApiError('BADVERSION', `The rule of ${client} has changed.`, hint);
 }
 
-/** The result is validated with the table. A limit keeps the rate that it does not name. */
+/**
+ * The result is validated with the table. A limit keeps the rate that it does not name.
+ *
+ * @throws ApiError for a confinement to nothing, which a stored table may have
+ */
 function ruleOf(body: RuleBody, rules: readonly Rule[]): Rule {
   const { durationMs, dryRun: _, expected: _expected, ...rule } = body;
+  if (rule.kind === 'confine' && !rule.write?.length && !rule.read?.length) {
+    const message = `Cannot confine ${rule.client}: the rule has no subtree, so it would lose all access.`;
+    throw new ApiError('BADARGUMENTS', message, 'Name a subtree. To stop the client, block it.');
+  }
   const lists = rule.kind === 'confine' && { write: [], read: [] };
   const end = durationMs !== undefined && { untilMs: Date.now() + durationMs };
   const { kind, client } = rule;

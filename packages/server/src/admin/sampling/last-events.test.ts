@@ -38,8 +38,8 @@ test('the fate of the connections belongs to the loss of the leader that has cau
   assert.deepEqual(
     losses.map((event) => eventText(event, { members: [] }, 'en')),
     [
-      'leader server.1 was lost, 1,200 connections kept, 2 closed (still connecting)',
-      'leader server.2 was lost, 0 connections kept, 7 closed (no leader in time)',
+      'the server lost contact with leader server.1, 1,200 connections kept, 2 closed (still connecting)',
+      'the server lost contact with leader server.2, 0 connections kept, 7 closed (no leader in time)',
       'leader server.3 stepped down',
       'leader server.4 stepped down, 0 connections kept, 1 closed (still connecting)',
     ],
@@ -70,4 +70,10 @@ test('a new leader is called elected only if the member has seen the election', 
   assert.equal(serve(1, 9, { code: 'handedOver', successor: 3 }), election);
   assert.equal(serve(1, 10, { code: 'steppedDown' }), election);
   assert.equal(serve(2, 12, lost), joined);
+  // Only the return to the same epoch shows that the leader has kept leading.
+  const away = last.list.filter(({ wasAway }) => wasAway);
+  assert.deepEqual(
+    away.map((event) => eventText(event, { members: [] }, 'en')),
+    ['the server was away while server.3 kept leading'],
+  );
 });

@@ -108,6 +108,9 @@ export class LastEvents {
       const joined = role !== 'leading' && epoch - 1 !== this.#epoch;
       const isSuccessor =
         reason?.code === 'handedOver' ? reason.successor === leader : role !== 'leading';
+      const lost = this.list.find(({ kind }) => kind === 'leaderLost');
+      // An epoch has one leader, which leads it without a break.
+      if (epoch === this.#epoch && lost?.member === String(leader)) lost.wasAway = true;
       this.#epoch = epoch;
       this.#servingSinceMs = this.#clock.monotonicMs();
       this.add('leaderElected', {

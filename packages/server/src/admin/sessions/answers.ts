@@ -141,7 +141,7 @@ export class SessionAnswers {
 
 /** Measures the rates of this member's connections. */
 interface ConnectionMeter {
-  ratesOfConnection(connection: ClientConnection): ConnectionRates;
+  ratesOfConnection(connection: ClientConnection): ConnectionRates & Pick<SampledSession, 'limit'>;
 }
 
 /** The settings that decide which conclusions are valid. All members should have the same. */
@@ -178,13 +178,14 @@ function sample(
   const connection = replica.intake.connections.bySession(session);
   if (connection === undefined) return unconnected;
   const { stats } = connection;
+  const { limitedMs: _, ...totals } = totalsOf(connection);
   return {
     ...unconnected,
     state: 'connected',
     memberId: ownMemberId(replica),
     connectedAtMs: Math.round(clock.wallMs() - (nowMs - connection.openedMs)),
     lastOperation: stats.lastType === null ? null : operationName(stats.lastType),
-    ...totalsOf(connection),
+    ...totals,
     ...meter.ratesOfConnection(connection),
     unreadBytes: network.unsentBytes(connection.id),
     latencyMs: stats.answered === 0 ? null : stats.totalLatencyMs / stats.answered,

@@ -1,3 +1,4 @@
+import type { Client } from '@meerkat/api';
 import { adminLimits } from '../base/limits.ts';
 import { SharedRuns } from '../base/shared-runs.ts';
 import type { Admin } from '../channel/admin.ts';
@@ -42,7 +43,25 @@ export class EndedSessions {
     const ownId = String(this.#admin.settings.serverId);
     const ends = Array.from(records.values(), (each) => joinRecords(each, starts, ownId));
     const newest = ends.sort((a, b) => a.endedAtMs - b.endedAtMs);
-    return new Map(newest.slice(-adminLimits.endedSessionsMax).map((end) => [end.id, end]));
+    const kept = newest.slice(-adminLimits.endedSessionsMax);
+    const clients = await this.#forgottenClients(kept, ownId);
+    return new Map(kept.map((end) => [end.id, { ...end, ...clients.get(end.id) }]));
+  }
+
+  /** A member that has restarted after an end has lost its record, but has the client in a file. */
+  async #forgottenClients(
+    ends: readonly SessionEnd[],
+    ownId: string,
+  ): Promise<Map<string, Client>> {
+    const forgotten = ends.filter((end) => end.address === null && end.memberStartedAtMs);
+    const byMember = Map.groupBy(forgotten, ({ memberId }) => memberId ?? ownId);
+    const answers = Array.from(byMember, async ([memberId, own]) => {
+      const ids = own.slice(-adminLimits.askedAuthorsMax).map(({ id }) => id);
+      if (memberId === ownId) return [...(await this.#directory.find(ids))];
+      const result = await this.#others.ask(Number(memberId), 'clients', ids);
+      return typeof result === 'string' ? [] : result.answer;
+    });
+    return new Map((await Promise.all(answers)).flat());
   }
 
   async #starts(): Promise<Starts> {

@@ -19,7 +19,7 @@ export class RequestRates {
       const { id, port, connectedAtMs, requestsPerSecond = null } = session;
       if (requestsPerSecond !== null || received === null || connectedAtMs === null)
         return { ...session, requestsPerSecond };
-      const totals = { received, timeMs, bytes: bytes ?? 0, waitedMs };
+      const totals = { received, timeMs, bytes: bytes ?? 0, waitedMs, limitedMs: 0 };
       // The counters start again with each connection.
       const known = before.get(id);
       const last = known?.port === port ? known : undefined;
@@ -36,11 +36,7 @@ export class RequestRates {
 
 /** Returns the rates of a connection from its totals at the start and the end of a span. */
 export function ratesBetween(before: Totals, now: Totals, spanMs: number): ConnectionRates {
-  const rate = (name: keyof Totals): number => {
-    // `crst` resets the number of requests.
-    const count = growth(before[name], now[name]);
-    return Math.round((count * 100_000) / Math.max(spanMs, intervalMsMin)) / 100;
-  };
+  const rate = (name: keyof Totals): number => rateBetween(before[name], now[name], spanMs);
   return {
     requestsPerSecond: rate('received'),
     timeMsPerSecond: rate('timeMs'),
@@ -49,8 +45,13 @@ export function ratesBetween(before: Totals, now: Totals, spanMs: number): Conne
   };
 }
 
+/** Returns the growth of a total per second. `crst` resets the number of requests. */
+export function rateBetween(before: number, now: number, spanMs: number): number {
+  return Math.round((growth(before, now) * 100_000) / Math.max(spanMs, intervalMsMin)) / 100;
+}
+
 /** The totals of a new connection. */
-export const noTotals: Totals = { received: 0, timeMs: 0, bytes: 0, waitedMs: 0 };
+export const noTotals: Totals = { received: 0, timeMs: 0, bytes: 0, waitedMs: 0, limitedMs: 0 };
 
 interface Mark {
   readonly port: number | null;

@@ -65,13 +65,15 @@ export interface Totals {
   readonly timeMs: number;
   readonly bytes: number;
   readonly waitedMs: number;
+  readonly limitedMs: number;
 }
 
 /** Returns the totals of a connection. */
 export function totalsOf(connection: ClientConnection): Totals {
   const { stats, settledUnits, unsettledUnits, sendCount, transferredBytes, waitedMs } = connection;
   const timeMs = (settledUnits + unsettledUnits) * unitMs + sendCount * exchangeMs;
-  return { received: stats.received, timeMs, bytes: transferredBytes, waitedMs };
+  const { limitedMs } = connection;
+  return { received: stats.received, timeMs, bytes: transferredBytes, waitedMs, limitedMs };
 }
 
 /** The time for a cost unit of fair service. */

@@ -66,7 +66,9 @@ export class SessionRecorder implements SessionObserver, TimerListener {
   /** See `SessionObserver`. */
   onClient(session: Session, connection: ObservedClient): void {
     const client = clientOf(this.#context.replica, connection);
-    this.#note(session, { client, authIds: connection.authIds, disconnection: null });
+    const { authIds } = connection;
+    const blockedAs = this.#blockOf({ client, authIds });
+    this.#note(session, { client, authIds, blockedAs, disconnection: null });
     const id = formatLong(session.idHi, session.idLo);
     this.#clients.set(session, { id, timeMs: this.#context.clock.wallMs(), ...client });
     this.#scheduleFlush();
@@ -79,7 +81,10 @@ export class SessionRecorder implements SessionObserver, TimerListener {
     const isElection = side === 'member' && (!replica.isServing || replica.intake.isHolding);
     const by = isElection ? 'election' : side;
     const shortReason = reason?.slice(0, adminLimits.closeReasonLengthMax) ?? null;
-    this.#note(session, { disconnection: { atMs: clock.wallMs(), by, reason: shortReason } });
+    this.#note(session, {
+      disconnection: { atMs: clock.wallMs(), by, reason: shortReason },
+      blockedAs: this.#blockOf(this.#evidence.get(session) ?? noEvidence),
+    });
   }
 
   /** See `SessionObserver`. */
@@ -90,7 +95,8 @@ export class SessionRecorder implements SessionObserver, TimerListener {
   /** See `SessionObserver`. */
   onEnding(session: Session, xid: number, transaction: ClosingTransaction | null): void {
     const { replica, clock } = this.#context;
-    const { client, disconnection, operator } = this.#evidence.get(session) ?? noEvidence;
+    const { client, disconnection, operator, blockedAs } =
+      this.#evidence.get(session) ?? noEvidence;
     const endedBy = this.#causeOf(session, xid);
     const memberId = this.#lastMemberId(session, client);
     const end: SessionEnd = {
@@ -108,13 +114,15 @@ export class SessionRecorder implements SessionObserver, TimerListener {
       disconnection: learnerIdOf(session) === null ? disconnection : null,
       ...(endedBy === 'timeout' ? this.#silenceOf(session) : { silentMs: null, stalledMs: null }),
       ...(endedBy === 'timeout' && this.#leaderViewOf(session, memberId)),
-      ...(endedBy !== 'client' && this.#blockOf(session)),
+      ...(endedBy !== 'client' && blockedAs !== null && { blockedAs }),
       ...this.#ephemeralsOf(session),
     };
+    for (const listener of this.#listeners) listener(end);
+    // The attempts of a blocked client count as refusals. As ends, they would displace all others.
+    if (xid === CloseXid.refused && end.ephemerals === 0) return;
     this.endedCounts[endedBy]++;
     this.#ended.push(end);
     this.#scheduleFlush();
-    for (const listener of this.#listeners) listener(end);
   }
 
   /** Sends the collected records. */
@@ -144,7 +152,8 @@ export class SessionRecorder implements SessionObserver, TimerListener {
 
   /** node-zookeeper-client counts from 0, so its first request has the cxid of an expiry. */
   #causeOf(session: Session, xid: number): SessionEnd['endedBy'] {
-    if (xid !== CloseXid.expired) return xid === CloseXid.operator ? 'operator' : 'client';
+    if (xid === CloseXid.operator || xid === CloseXid.refused) return 'operator';
+    if (xid !== CloseXid.expired) return 'client';
     const { replica } = this.#context;
     if (this.#evidence.get(session)?.hasExpired === true) return 'timeout';
     if (decidesExpiry(replica, session)) return 'client';
@@ -162,17 +171,19 @@ export class SessionRecorder implements SessionObserver, TimerListener {
     return { silentMs, stalledMs: Math.round(monitor.stalls.between(sinceMs, nowMs).totalMs) };
   }
 
-  /** Only the leader knows which learner had a session last, and whether that one still follows. */
+  /** Only the leader knows which learner had a session last, and whether that one still answers. */
   #leaderViewOf(
     session: Session,
     memberId: string | null,
   ): Pick<SessionEnd, 'ownerId' | 'wasMemberAway'> {
-    const { replica } = this.#context;
+    const { replica, clock } = this.#context;
     if (replica.member?.role !== 'leading') return {};
-    const present = new Set([
-      replica.config.serverId,
-      ...servingLearners(replica).map(({ sid }) => sid),
-    ]);
+    // A client pings after a third of its timeout. A learner that has owed an answer for that long
+    // has passed on no ping, although the leader keeps its link until syncLimit.
+    const answering = servingLearners(replica).filter(
+      ({ pingTime }) => pingTime.stuckMs(clock.monotonicMs()) < session.connectionTimeoutMs / 3,
+    );
+    const present = new Set([replica.config.serverId, ...answering.map(({ sid }) => sid)]);
     const away = [...replica.member.view.current.config.members].filter(([id]) => !present.has(id));
     const ownerId = learnerIdOf(session);
     // An observer that seems to be away may follow through a follower, with its sessions.
@@ -185,11 +196,10 @@ export class SessionRecorder implements SessionObserver, TimerListener {
     };
   }
 
-  /** Names the block for which this member has closed the last connection of a session. */
-  #blockOf(session: Session): Pick<SessionEnd, 'blockedAs'> {
-    const { client, authIds, disconnection } = this.#evidence.get(session) ?? noEvidence;
+  /** Returns the client of the rule that blocks a connection now; null if none does. */
+  #blockOf({ client, authIds }: Pick<Evidence, 'client' | 'authIds'>): string | null {
     const { inForce, stored } = this.#context.replica.state.rules;
-    if (disconnection?.by !== 'member' || inForce.of(authIds)?.isBlocked !== true) return {};
+    if (inForce.of(authIds)?.isBlocked !== true) return null;
     const nowMs = this.#context.clock.wallMs();
     const rule = stored.rules.find(
       (each) =>
@@ -197,7 +207,7 @@ export class SessionRecorder implements SessionObserver, TimerListener {
         (each.untilMs ?? Infinity) > nowMs &&
         isClient(each.client, client),
     );
-    return rule === undefined ? {} : { blockedAs: rule.client };
+    return rule?.client ?? null;
   }
 
   /** The first byte of a session's id is the last byte of the member that has opened it. */
@@ -228,6 +238,8 @@ interface Evidence {
   readonly client: Client;
   readonly authIds: ObservedClient['authIds'];
   readonly disconnection: Disconnection | null;
+  /** The client of the rule that has blocked its last connection to this member. */
+  readonly blockedAs: string | null;
   /** Whether this member has found it expired. */
   readonly hasExpired: boolean;
   readonly operator: string | null;
@@ -237,6 +249,7 @@ const noEvidence: Evidence = {
   client: unknownClient,
   authIds: [],
   disconnection: null,
+  blockedAs: null,
   hasExpired: false,
   operator: null,
 };

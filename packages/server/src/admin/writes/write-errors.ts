@@ -32,7 +32,10 @@ const answers: Readonly<Record<string, readonly [status: number, hint: string]>>
   NOCHILDRENFOREPHEMERALS: [400, 'Choose another parent.'],
   AUTHFAILED: [401, 'Sign in again.'],
   SESSIONCLOSEDREQUIRESASLAUTH: [401, 'Sign in again.'],
-  NOAUTH: [403, "Sign in as a user that the ACL names. To create or delete, it is the parent's."],
+  NOAUTH: [
+    403,
+    "Sign in as a user that the ACL and the rules admit. To create or delete, the parent's ACL counts.",
+  ],
   NONODE: [404, 'Check the path. A new znode needs its parent.'],
   NODEEXISTS: [409, 'Choose another path, or set the data of this znode with its version.'],
   NOTEMPTY: [409, 'Delete its children first, or add ?recursive.'],

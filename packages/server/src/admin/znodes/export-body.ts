@@ -33,7 +33,8 @@ async function* withFailure(start: string, rest: AsyncIterable<string>): AsyncGe
 function apiErrorOf(error: unknown): unknown {
   if (!(error instanceof UnreadableError)) return error;
   const { path } = error;
-  const hint = 'Sign in as a user that its ACL names. To export the rest, add skipUnreadable.';
+  const hint =
+    'Sign in as a user that its ACL and the rules admit. To export the rest, add skipUnreadable.';
   return new ApiError('NOAUTH', `Cannot export ${path}: you cannot read it.`, hint, {
     details: { path },
   });

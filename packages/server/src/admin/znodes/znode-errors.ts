@@ -15,7 +15,8 @@ export function found<Result extends object>(path: string, result: Result | Unre
 
 /** The error for a read without permission. Like the client port, it does not reveal the ACL. */
 export function unreadable(path: string): ApiError {
-  const hint = 'Sign in as a user that its ACL names.';
+  const hint =
+    'Its ACL or a rule keeps you out. Sign in as a user that both admit, or as a superuser.';
   return new ApiError('NOAUTH', `You cannot read ${path}.`, hint, { details: { path } });
 }
 

@@ -23,6 +23,17 @@ export function plainError(error: unknown, command?: ShellCommand): string {
     : explain(cause.path, command?.name);
 }
 
+/** Says what to do about NOAUTH, which does not tell whether an ACL or a rule is the cause. */
+export function accessAdvice(): string {
+  return `A superuser sees which with getAcl and \`${commandLine(['rules'])}\`. To be another user, start the shell with its --client-configuration, or give its password to addauth.`;
+}
+
+/** Among the users of `meerkat init`, the ACL of a private znode protects it from deletion too. */
+function aclOwner(path: string, command?: string): string {
+  if (command === 'delete') return `${path} or of its parent`;
+  return command === 'create' ? parentOf(path) : path;
+}
+
 const explanations: Readonly<Record<number, (path: string, command?: string) => string>> = {
   [ErrorCode.noNode]: (path, command) =>
     command === 'create'
@@ -36,7 +47,7 @@ const explanations: Readonly<Record<number, (path: string, command?: string) => 
   [ErrorCode.noAuth]: (path, command) =>
     command === 'reconfig'
       ? 'A reconfiguration needs a superuser. Sign in as one, or get one with: meerkat adopt'
-      : `The ACL of ${command === 'create' || command === 'delete' ? parentOf(path) : path} does not allow this. Sign in with: addauth digest user:password`,
+      : `The ACL of ${aclOwner(path, command)}, or a rule, does not allow this. ${accessAdvice()}`,
   [ErrorCode.noChildrenForEphemerals]: (path) =>
     `${parentOf(path)} is ephemeral, so it cannot have children.`,
   [ErrorCode.invalidAcl]: (path) =>

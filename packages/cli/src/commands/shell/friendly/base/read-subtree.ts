@@ -6,6 +6,7 @@ import {
   type ReadableTree,
   UnreadableError,
 } from '@meerkat/subtree';
+import { accessAdvice } from './plain-error.ts';
 import { totalOf } from './run-series.ts';
 
 /**
@@ -29,7 +30,7 @@ export async function* readSubtree<Item>(
   } catch (error) {
     if (!(error instanceof UnreadableError)) throw error;
     throw new CliError(
-      `You cannot read ${error.path}, which is below ${root}. Sign in with addauth.`,
+      `You cannot read ${error.path}, which is below ${root}: its ACL or a rule keeps you out. ${accessAdvice()}`,
     );
   }
 }

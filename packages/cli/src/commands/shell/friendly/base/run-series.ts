@@ -13,7 +13,7 @@ import {
   type Written,
 } from '@meerkat/subtree';
 import { hasStatusLine } from '../../../../base/terminal/status-line.ts';
-import { plainError } from './plain-error.ts';
+import { accessAdvice, plainError } from './plain-error.ts';
 import { undoOffer } from './undo-offer.ts';
 
 /** The words for the result of a series. */
@@ -87,7 +87,7 @@ export async function totalOf(
 function conflictText({ path, reason, name, code }: EditConflict): string {
   if (name === 'sourceChanged') return `${path} ${reason}. Accept that with import -accept`;
   if (name === 'differs') return `${path} ${reason}, which import -f replaces`;
-  return `${path} ${reason}${code === ErrorCode.noAuth ? '. Sign in with addauth' : ''}`;
+  return `${path} ${reason}${code === ErrorCode.noAuth ? ', because of an ACL or a rule' : ''}`;
 }
 
 function failureText(error: unknown): string {
@@ -95,6 +95,6 @@ function failureText(error: unknown): string {
   const { path, code } = error;
   if (error.isChanged) return `Another client has just changed ${path}. Try again.`;
   if (code === ErrorCode.noAuth)
-    return `The ACL of ${path} or of its parent does not allow this. Sign in with addauth.`;
+    return `The ACL of ${path} or of its parent, or a rule, does not allow this. ${accessAdvice()}`;
   return code === ErrorCode.quotaExceeded ? plainError(errorOf(code, { path })) : error.message;
 }
