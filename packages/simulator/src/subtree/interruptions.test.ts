@@ -137,34 +137,39 @@ async function hugeValues(script: Script, damage: (path: string) => Promise<unkn
   await script.accident(() => Promise.all(items.map(damage)));
 }
 
-for (const [name, damage] of [
-  ['deleted', (zk: ZooKeeper) => zk.delete('/app/a')],
-  ['replaced', (zk: ZooKeeper) => zk.setData('/app/a', 'wrong'.padEnd(985, '.'))],
+for (const at of [
+  ['reply', 1],
+  ['request', 2],
 ] as const) {
-  scripted(
-    `a roll-back finds the first half of a ${name} value that fills a request`,
-    async (script) => {
-      await script.create('/app');
-      await script.zk.create('/app/a');
-      for (let i = 0; i < 5; i++) await script.zk.setData('/app/a', 'good'.padEnd(985, '.'));
-      await script.accident(
-        async () => {
-          await script.zk.delete('/app/a');
-          await script.zk.create('/app/a');
-          await damage(script.zk);
-        },
-        { isSuperuser: true },
-      );
-      const valueOf = async () => (await script.zk.getData('/app/a').catch(() => null))?.data;
-      const before = await valueOf();
-      await script.run('begin', ['request', 2]);
-      await script.zk.sync();
-      assert.equal(await valueOf(), null);
-      assert.deepEqual(await script.finish('rollBack'), []);
-      await script.zk.sync();
-      assert.deepEqual(await valueOf(), before);
-    },
-  );
+  for (const [name, damage] of [
+    ['deleted', (zk: ZooKeeper) => zk.delete('/app/a')],
+    ['replaced', (zk: ZooKeeper) => zk.setData('/app/a', 'wrong'.padEnd(985, '.'))],
+  ] as const) {
+    scripted(
+      `a roll-back finds the first half of a ${name} value that fills a request, after a lost ${at[0]}`,
+      async (script) => {
+        await script.create('/app');
+        await script.zk.create('/app/a');
+        for (let i = 0; i < 5; i++) await script.zk.setData('/app/a', 'good'.padEnd(985, '.'));
+        await script.accident(
+          async () => {
+            await script.zk.delete('/app/a');
+            await script.zk.create('/app/a');
+            await damage(script.zk);
+          },
+          { isSuperuser: true },
+        );
+        const valueOf = async () => (await script.zk.getData('/app/a').catch(() => null))?.data;
+        const before = await valueOf();
+        await script.run('begin', at);
+        await script.zk.sync();
+        assert.equal(await valueOf(), null);
+        assert.deepEqual(await script.finish('rollBack'), []);
+        await script.zk.sync();
+        assert.deepEqual(await valueOf(), before);
+      },
+    );
+  }
 }
 
 scripted('a resume does not create a consumed huge item again', async (script) => {

@@ -27,10 +27,13 @@ export class PartRecorder {
       journal.save({ ...journal.progress, half });
     }
     const before = journal.progress;
+    if (lastEdit === undefined && halfEdit === undefined) return tree.write(own);
     if (lastEdit === undefined) {
+      // Until the answer, the zxid of the first half is unknown.
+      journal.save({ ...before, zxids: undefined });
       const outcome = await tree.write(own);
-      if (halfEdit !== undefined && 'zxid' in outcome)
-        journal.save({ ...before, zxids: before.zxids && [...before.zxids, outcome.zxid] });
+      const zxid = 'zxid' in outcome ? [outcome.zxid] : [];
+      journal.save({ ...before, zxids: before.zxids?.concat(zxid) });
       return outcome;
     }
     const { writes, sentinel } = withSentinel(tree, own, counter);
