@@ -120,11 +120,12 @@ async function readKey(zk: ZooKeeper, path: string, signal: AbortSignal): Promis
   const records = results.filter((record) => record !== null);
   const identity = `${stat.czxid.toString(16)}@${stat.ctimeMs}`;
   // A record that is created with its key cannot name the key, and those of 0.8.0 do not. Such a
-  // record counts unless it was overwritten, or stands among the records of another znode.
-  const hasForeign = records.some(({ key }) => key !== undefined && key !== identity);
-  const isOwn = ({ key, isOverwritten, entry }: StoredRecord): boolean =>
-    entry.version <= stat.version &&
-    (key === undefined ? !isOverwritten && !hasForeign : key === identity);
+  // record counts unless another tool has written records of this key.
+  const hasForeign = records.some(
+    ({ key = identity, isOverwritten }) => isOverwritten || key !== identity,
+  );
+  const isOwn = ({ key, entry }: StoredRecord): boolean =>
+    entry.version <= stat.version && (key === undefined ? !hasForeign : key === identity);
   const strays = records.filter((record) => !isOwn(record));
   return { version: stat.version, data, identity, own: records.filter(isOwn), strays };
 }
