@@ -7,7 +7,7 @@ import { GradualStop } from './gradual-stop.ts';
  * @param onStep see `StoppingMember`. It has to end the turn
  */
 export function moveClients(
-  { intake, member }: Replica,
+  { intake, member, state }: Replica,
   network: Network,
   clock: Clock,
   onStep: (isLast: boolean) => void,
@@ -24,7 +24,10 @@ export function moveClients(
       stopReading: ({ id }) => network.setReading(id, false),
       hasPendingWrites: ({ pendingWrites }) => pendingWrites > 0,
       close: (connection) => intake.close(connection, 'the member stops'),
-      onStep,
+      onStep: (isLast) => {
+        state.sessions.crowd.onStopping(clock.monotonicMs());
+        onStep(isLast);
+      },
     },
     clients,
   ).onTimer();

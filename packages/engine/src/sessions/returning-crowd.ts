@@ -52,6 +52,14 @@ export class ReturningCrowd {
     this.#see(nowMs);
   }
 
+  /**
+   * Notes that this member is stopping. As the leader, it then expires no session: all members may
+   * be stopping, and the clients of one that has ended may have nowhere to go.
+   */
+  onStopping(nowMs: number): void {
+    this.untilMs = Math.max(this.untilMs, nowMs);
+  }
+
   #see(nowMs: number): void {
     if (nowMs - this.seenMs > crowdLimits.gapMsMax) this.#sinceMs = nowMs;
     this.seenMs = nowMs;

@@ -128,3 +128,14 @@ test('a session that is heard while others of its bucket expire stays open', () 
   assert.equal(table.expiry.takeExpired(nowMs), null);
   assert.equal(table.expiry.takeExpired(nowMs + 3 * tickMs), second);
 });
+
+test('no session expires while its leader stops, and a silent one does afterwards', () => {
+  const server = new PausingServer(2 * tickMs);
+  for (let ms = 0; ms < 50_000; ms += beatMs) {
+    server.table.crowd.onStopping(server.nowMs);
+    server.beatAfter(beatMs);
+  }
+  assert.ok(!server.hasEnded);
+  for (let ms = 0; ms < 4 * tickMs; ms += beatMs) server.beatAfter(beatMs);
+  assert.ok(server.hasEnded);
+});

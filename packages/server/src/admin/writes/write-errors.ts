@@ -41,7 +41,7 @@ const answers: Readonly<Record<string, readonly [status: number, hint: string]>>
   NOTEMPTY: [409, 'Delete its children first, or add ?recursive.'],
   QUOTAEXCEEDED: [
     409,
-    'Delete other znodes, or raise the znode quota. `meerkat status` shows if the memory quota is full.',
+    'Delete other znodes, or raise the znode quota. `meerkat status` shows if the memory quota is full, or the leader is overloaded.',
   ],
   BADVERSION: [412, 'Read the znode again, compare, and send its new version.'],
   MARSHALLINGERROR: [413, 'Send less in one request. The limit is jute.maxbuffer.'],
