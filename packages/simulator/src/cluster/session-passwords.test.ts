@@ -402,6 +402,9 @@ for (const hasVoted of [true, false]) {
     assert.ok(isNewPublic());
     cluster.advance(dead.config.maxSessionTimeoutMs + 2 * cluster.tickTimeMs);
     assert.ok(!isNewPublic());
+    handOver(cluster);
+    cluster.untilServing(others);
+    assert.ok(!isNewPublic());
     cluster.start(dead);
     assert.ok(isNewPublic());
   });

@@ -20,7 +20,9 @@ export class PasswordChoice {
   constructor(context: MemberContext, master: LearnerMaster) {
     this.#context = context;
     this.#master = master;
-    const { secret, removedCount } = context.state.passwords.state;
+    const { secret, removedCount, isPublic } = context.state.passwords.state;
+    // An earlier leader may have given up on a dead member, whose last vote this one remembers.
+    if (!isPublic) context.passwordMembers.forgetPublic();
     this.#removedCount = secret === null ? this.#countRemoved() : removedCount;
   }
 

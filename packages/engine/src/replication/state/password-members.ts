@@ -57,6 +57,12 @@ export class PasswordMembers {
     return words.includes(undefined) || this.expectedMs > 0 ? null : false;
   }
 
+  /** Forgets which members need public passwords. Each of them says so again when it joins. */
+  forgetPublic(): void {
+    for (const [sid, takesSecret] of this.#takesSecret)
+      if (!takesSecret) this.#takesSecret.delete(sid);
+  }
+
   /** Counts the time for which this leader has served. */
   advance(elapsedMs: number): void {
     this.expectedMs = Math.max(0, Math.floor(this.expectedMs - elapsedMs));
