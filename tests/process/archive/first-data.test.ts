@@ -62,7 +62,7 @@ test('an empty server begins no tree until a command has declared its store new'
     assert.match(server.log.slice(start), reason);
   };
   const missing =
-    /does not begin a tree.*has no backup store. Mount its volume.*backup init \S+zoo.cfg/;
+    /does not begin a tree.*has no backup store. Mount its volume.*create the empty file \S+\.new-store/;
   await assertRefused(missing);
   mkdirSync(store, { recursive: true });
   await assertRefused(missing);

@@ -32,8 +32,9 @@ export function hasPackage(id: number): boolean {
 
 /**
  * Machines with a network, `/etc`, `/usr/local` and `/var/lib` of their own, and a common `/mnt` on
- * another file system. They know each other as `zk<id>.example`. Scripts run as root, with a
- * private home and umask. Services run as the user of their unit, which has no privileges.
+ * another file system, in which `/mnt/backup` is a mounted volume. They know each other as
+ * `zk<id>.example`. Scripts run as root, with a private home and umask. Services run as the user of
+ * their unit, which has no privileges.
  */
 export class Machines {
   readonly #root = temporaryDirectory('journey');
@@ -124,7 +125,8 @@ export class Machines {
     const kept = [repositoryRoot, process.execPath, this.#root];
     const enter = `${covering('/usr/local', '--bind "$1/usr/local"', kept)}
       ${exposing(kept)}
-      mount --bind "$3" /mnt && mount --bind "$1/var/lib" /var/lib &&
+      mount --bind "$3" /mnt && mount --bind /mnt/backup /mnt/backup &&
+      mount --bind "$1/var/lib" /var/lib &&
       mount --bind "$1/etc" /etc && cd "$HOME" && umask 077 && exec bash -ec "$2"`;
     const { launcher = [] } = this.#network.addressOf(id);
     const assignments = Object.entries(variables).map(([name, value]) => `${name}=${value}`);

@@ -1,13 +1,12 @@
 import assert from 'node:assert/strict';
 import { mkdirSync, mkdtempSync, realpathSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
-import { join } from 'node:path';
+import { dirname, join } from 'node:path';
 import { type TestContext, test } from 'node:test';
 import { declareStore, doubtOfCreation, doubtOfDeclaration, doubtOfStore } from './store-folder.ts';
 
 const posix = { skip: process.platform === 'win32' };
-const missing = /does not exist. Mount its volume.*create the folder/;
-const undeclared = /has no backup store. Mount its volume.*meerkat backup init/;
+const undeclared = /has no backup store. Mount its volume.*create the empty file .*\.new-store/;
 
 /** Returns an empty directory with a blank in its name, and its name in a table of mounts. */
 function mountPoint(t: TestContext) {
@@ -45,12 +44,18 @@ test('the store of the chart may be missing only directly in a mounted volume', 
     assert.match(doubtOfStore(store, store, table) ?? '', undeclared);
 });
 
-test('set-up declares a folder that exists only on a mounted volume', posix, (t) => {
-  const { base, point, escaped } = mountPoint(t);
-  assert.match(doubtOfDeclaration(point, tables('')) ?? '', undeclared);
-  for (const volume of [escaped, base])
-    assert.equal(doubtOfDeclaration(point, tables(`files:/zk ${volume} nfs4 rw 0 0`)), null);
-});
+test(
+  'set-up declares a folder that exists only if it is a volume, or directly in one',
+  posix,
+  (t) => {
+    const { base, point, escaped } = mountPoint(t);
+    assert.match(doubtOfDeclaration(point, tables('')) ?? '', undeclared);
+    const above = tables(`/dev/sdb ${dirname(base)} ext4 rw 0 0`);
+    assert.match(doubtOfDeclaration(point, above) ?? '', undeclared);
+    for (const volume of [escaped, base])
+      assert.equal(doubtOfDeclaration(point, tables(`files:/zk ${volume} nfs4 rw 0 0`)), null);
+  },
+);
 
 test('a folder on a volume of fstab is no new store while that is not mounted', posix, (t) => {
   const { base, point, store, escaped } = mountPoint(t);
@@ -68,11 +73,11 @@ test('a folder on a volume of fstab is no new store while that is not mounted', 
   assert.equal(doubtOfStore('/dev', '/dev', tables('', 'udev /dev devtmpfs rw 0 0')), null);
 });
 
-test('set-up creates no store in an empty directory of the root file system', posix, (t) => {
+test('set-up creates no store in an empty directory that is not a mounted volume', posix, (t) => {
   const { base, store, escaped } = mountPoint(t);
   for (const folder of [store, '/no-such-store'])
-    assert.match(doubtOfCreation(folder, tables('')) ?? '', missing);
-  for (const volume of [escaped, base])
-    assert.equal(doubtOfCreation(store, tables(`files:/zk ${volume} nfs4 rw 0 0`)), null);
+    assert.match(doubtOfCreation(folder, tables('')) ?? '', undeclared);
+  assert.match(doubtOfCreation(store, tables(`/dev/sdb ${base} ext4 rw 0 0`)) ?? '', undeclared);
+  assert.equal(doubtOfCreation(store, tables(`files:/zk ${escaped} nfs4 rw 0 0`)), null);
   assert.equal(doubtOfCreation(join(base, 'zk'), tables('')), null);
 });

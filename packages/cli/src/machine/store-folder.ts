@@ -1,6 +1,6 @@
 /**
  * Tells the folder of a new backup store from one whose volume is not mounted. Both are empty, so
- * only a command declares a store new: `set-up`, `backup init`, or the installation of the chart.
+ * a store is new only if `set-up`, `backup init`, the chart or the operator has declared it.
  */
 import {
   existsSync,
@@ -21,14 +21,17 @@ export interface MountTables {
   readonly present: string;
 }
 
-/** Records in a folder that it is a new store. Like every object there, the mark can stay. */
+/**
+ * Declares a folder a new store, with an empty file in it. Nothing removes that file: it is on the
+ * volume of the store, so it is out of sight whenever that is not mounted.
+ */
 export function declareStore(folder: string): void {
-  writeFileSync(join(folder, markName), '', { flag: 'a', flush: true });
+  writeFileSync(join(folder, declarationName), '', { flag: 'a', flush: true });
 }
 
 /** Whether `declareStore` or the creation of a repository has made a folder a store. */
 export function isDeclared(folder: string): boolean {
-  return [markName, 'repository.json'].some((name) => existsSync(join(folder, name)));
+  return [declarationName, 'repository.json'].some((name) => existsSync(join(folder, name)));
 }
 
 /**
@@ -54,8 +57,8 @@ export function doubtOfStore(
 }
 
 /**
- * Returns why `set-up` must not declare a folder that it has not created; null if it may. In the
- * root file system, such a folder may be a mount point.
+ * Returns why `set-up` must not declare a folder that it has not created; null if it may. The
+ * folder has to be a mounted volume, or directly in one.
  */
 export function doubtOfDeclaration(
   folder: string,
@@ -63,7 +66,9 @@ export function doubtOfDeclaration(
 ): string | null {
   const path = realPathOf(folder);
   const { declared, present } = tables();
-  const isOnVolume = volumesOf(present).some((volume) => isInside(path, volume));
+  const isOnVolume = volumesOf(present).some(
+    (volume) => volume === path || volume === dirname(path),
+  );
   return unmountedText(folder, declared) ?? (isOnVolume ? null : undeclaredText(folder));
 }
 
@@ -77,19 +82,15 @@ export function doubtOfCreation(
 ): string | null {
   const parent = realpathSync(dirname(folder));
   const { declared, present } = tables();
-  const isOnVolume = volumesOf(present).some((volume) => isInside(parent, volume));
-  const isNew = isOnVolume || !mayHideVolume(folder);
-  return unmountedText(folder, declared) ?? (isNew ? null : missingText(folder));
+  const isNew = volumesOf(present).includes(parent) || !mayHideVolume(folder);
+  return unmountedText(folder, declared) ?? (isNew ? null : undeclaredText(folder));
 }
 
-const markName = '.new-store';
+const declarationName = '.new-store';
 
+/** Unlike `backup init`, this remedy needs neither an installed zoo.cfg nor a running container. */
 function undeclaredText(folder: string): string {
-  return `${folder} has no backup store. Mount its volume. Only if the ensemble is new, run \`meerkat backup init <zoo.cfg>\` on one member`;
-}
-
-function missingText(folder: string): string {
-  return `${folder} does not exist. Mount its volume. Only if the store is new, create the folder for the server's user`;
+  return `${folder} has no backup store. Mount its volume. Only if the store is new, create the empty file ${join(folder, declarationName)}, in a folder that belongs to the server's user`;
 }
 
 /** A mount point is empty while nothing is mounted, and a new machine lacks those in the root. */

@@ -201,14 +201,12 @@ async function watchStore(job: ArchiverJob, server: ServerChannel): Promise<void
 
 /** Returns the reason if it cannot tell. */
 async function hasBackup(job: ArchiverJob): Promise<boolean | string> {
-  const { keyFile, place: member } = job;
   const store = await openStore(job.store);
   if (!(await hasRepository(store))) {
     // A bucket cannot be unmounted.
-    const doubt = isBucket(store.address) ? null : doubtOfStore(store.address);
-    return doubt === null ? false : completeCommands(doubt, { member });
+    return isBucket(store.address) ? false : (doubtOfStore(store.address) ?? false);
   }
-  for (const line of await (await Repository.open(store, openCodec(keyFile))).lines()) {
+  for (const line of await (await Repository.open(store, openCodec(job.keyFile))).lines()) {
     if (await line.hasBegun()) return true;
   }
   return false;

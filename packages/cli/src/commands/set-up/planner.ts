@@ -7,7 +7,6 @@ import { isAbsolute, join } from 'node:path';
 import { isVoter, votersOf } from '@meerkat/engine';
 import { errorText } from '@meerkat/protocol';
 import type { ChangeOptions } from '../../base/change.ts';
-import { completeCommands } from '../../base/command-line.ts';
 import { memberChangeLimits } from '../../base/limits.ts';
 import { printNote } from '../../base/run-operation.ts';
 import type { EnsembleRecord } from '../../folder/ensemble-record.ts';
@@ -349,7 +348,7 @@ export class Planner {
     const doubt = existsSync(store) ? doubtOfDeclaration(store) : null;
     if (doubt === null) return { obstacle: null, newStore: store };
     const text = `it has no data, and cannot tell whether its store has a backup. ${doubt}`;
-    return { obstacle: completeCommands(text, { member: zooCfg }), newStore: null };
+    return { obstacle: text, newStore: null };
   }
 
   /**
