@@ -2,6 +2,7 @@ export * from './archiver/archiver.ts';
 export * from './archiver/archiver-status.ts';
 export * from './archiver/backup-status.ts';
 export * from './archiver/member.ts';
+export { findOwnLine } from './archiver/own-line.ts';
 export { requireJoinable } from './archiver/same-history.ts';
 export * from './archiver/spool.ts';
 export * from './authors/author-notes.ts';

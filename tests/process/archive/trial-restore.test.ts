@@ -12,6 +12,7 @@ import { runMeerkat, runMeerkatOk } from '../../support/meerkat.ts';
 import { temporaryDirectory } from '../../support/paths.ts';
 import { freePort } from '../../support/ports.ts';
 import { RunningProgram } from '../../support/running-program.ts';
+import { until } from '../../support/until.ts';
 
 /** Returns the zoo.cfg of a standalone server with another data directory. */
 async function otherServer(): Promise<string> {
@@ -59,6 +60,25 @@ test('a restore into another standalone server ends the backup only with --new-m
   await runMeerkatOk([...successor, '--new-members']);
   await runMeerkatOk(successor);
   assert.equal((await listedLines(store)).length, 4);
+});
+
+test('a successor beside its serving original keeps its restore, and latest names both', async (t) => {
+  const store = temporaryDirectory('store');
+  const config = { ...backupKeys(store), 'backup.drillInterval': 'never' };
+  const { server, zk } = await connectedServer(t, { config });
+  await zk.close();
+  await writeAndStore(server);
+  await runMeerkatOk([...restoreOf(await otherServer(), store), '--new-members']);
+  const repository = await Repository.open(await openStore(store), nodeCodec(null));
+  const restore = (await repository.currentLine()) ?? assert.fail();
+  await until('the original has seen the restore', async () => (await restore.rivals()).length > 0);
+  await runMeerkatOk(['restore', await otherServer(), '--source', store, '--as', 'r100']);
+  await server.stop();
+
+  const { code, stderr } = await runMeerkat(restoreOf(server.configPath, store));
+  assert.notEqual(code, 0);
+  assert.match(stderr, /Cannot choose a timeline.*--source \S+000001 or --source \S+000002/s);
+  await runMeerkatOk(restoreOf(server.configPath, `${store}/000001`));
 });
 
 test('a single backup also records its server, and a store without a record needs an option', async (t) => {

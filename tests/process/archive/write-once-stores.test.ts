@@ -6,7 +6,9 @@ import { type TestContext, test } from 'node:test';
 import { Repository, RestoredLine, recordWriter } from '@meerkat/archive';
 import { blockingFiles, FolderStore, nodeCodec } from '@meerkat/archive/node';
 import { openBucket } from '../../support/archive/aws-environment.ts';
+import { backup, refusedBackup } from '../../support/archive/backup-commands.ts';
 import { reset, S3Service, s3Refusal } from '../../support/archive/s3-service.ts';
+import { connectedServer } from '../../support/archive/stored-backup.ts';
 import { temporaryDirectory } from '../../support/paths.ts';
 
 const codec = nodeCodec(null);
@@ -80,6 +82,17 @@ test('a store that was copied to a bucket which overwrites objects is not contin
   s3.intercept = ignoring;
   await assert.rejects(repository.refuseOverwriting(), /overwrites objects.*another one/);
   await (await (await googleBucket(t, true)).create('1')).refuseOverwriting();
+});
+
+test('a single backup does not continue such a store either', async (t) => {
+  const { s3 } = await googleBucket(t, true);
+  const ignoring = s3.intercept;
+  s3.intercept = () => undefined;
+  const { configuration } = await connectedServer(t);
+  const now = ['now', configuration, '--store', 's3://backups/zk'];
+  for (let times = 0; times < 2; times++) await backup(now, s3.environment);
+  s3.intercept = ignoring;
+  assert.match(await refusedBackup(now, s3.environment), /overwrites objects/);
 });
 
 for (const mayDelete of [false, true]) {

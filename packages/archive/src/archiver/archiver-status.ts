@@ -11,7 +11,10 @@ export interface ArchiverStatus {
    * | `spooling` | the store is down |
    */
   readonly state: 'archiving' | 'standby' | 'waiting' | 'spooling';
-  /** The reason for `waiting` or `spooling`, or that the member's line is not the latest state. */
+  /**
+   * The reason for `waiting` or `spooling`. In the other states, a warning that another ensemble
+   * has the newest line of the store, or null.
+   */
   readonly problem: string | null;
   readonly updatedMs: number;
   /** The end of the backup; null while it is unknown. */

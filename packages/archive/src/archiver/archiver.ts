@@ -36,10 +36,12 @@ export class Archiver {
   readonly #ports: ArchiverPorts;
   readonly #log: MemberLog;
   #target: Target | null = null;
-  /** Why the member could not be asked for the choice of its line; null if that is certain. */
+  /** Why the member did not answer when its line was chosen. While set, the line is a guess. */
   #doubtOfLine: string | null = null;
   /** Null while the line of the target is the newest one. */
   #later: LaterLines | null = null;
+  /** The last line in which this archiver has recorded its own as a rival. */
+  #rivalOf = 0;
   #stored: LinePosition | null = null;
   /** `ArchiverPorts.lastStatus`, until the store has answered. */
   #inherited: ArchiverStatus | null;
@@ -107,7 +109,7 @@ export class Archiver {
     const end = await this.#catchUp(target);
     if (end === 'gap') throw this.#gapError();
     await target.authors.collect(this.#stored?.zxid ?? 0);
-    if (end === 'complete' && (await this.#passUnusedRestores(target))) return this.archiveNow();
+    if (end === 'complete' && (await this.#meetLaterLines(target))) return this.archiveNow();
     const problem = this.#rivalProblem();
     if (problem !== null) throw new ArchiveError(problem);
     return target.line;
@@ -134,25 +136,29 @@ export class Archiver {
     this.#gapRounds = 0;
     if (end === 'unwritten') this.#requireGrowingLogs();
     await this.#coverElection(line);
-    if (end === 'complete') await this.#passUnusedRestores(target);
+    if (end === 'complete') await this.#meetLaterLines(target);
     return 'archiving';
   }
 
   /**
-   * Begins a line behind restores that no member has served, since restores, drills and prunes take
-   * the newest line for the ensemble's. Call it when the member has all of its own line.
+   * Restores, drills and prunes take the newest line for the ensemble's. So this begins a line
+   * behind unused restores, or records in the line of other members that this one serves too. Call
+   * it when the member has all of its own line.
    *
    * @returns whether there were such restores
    */
-  async #passUnusedRestores(target: Target): Promise<boolean> {
-    if (this.#later === null || this.#later.served !== null) return false;
-    await this.#offerLine(this.#later, target.line, await this.#ask(target));
-    return true;
+  async #meetLaterLines(target: Target): Promise<boolean> {
+    if (this.#later === null) return false;
+    const { taken } = this.#later;
+    if (taken === null) await this.#offerLine(this.#later, target.line, await this.#ask(target));
+    else if (taken.number !== this.#rivalOf) await taken.addRival(target.line);
+    this.#rivalOf = taken?.number ?? 0;
+    return taken === null;
   }
 
   /**
    * Begins a line behind one that cannot be continued, if the member has the id of that line, and
-   * is not behind its keys. The restore tests go on reporting the damage.
+   * is not behind its keys. `meerkat backup drill` goes on naming the damage.
    */
   async #passDamage(): Promise<void> {
     const target = this.#target;
@@ -163,20 +169,25 @@ export class Archiver {
     const progress = await this.#ask(target);
     if (!guard.requireKnownId(progress) || progress.zxid < (await highestKeyZxid(line))) return;
     const later = await linesAfter(await this.#ports.openRepository(), line);
-    if (later.served === null) await this.#offerLine(later, line, progress);
+    if (later.taken === null) await this.#offerLine(later, line, progress);
   }
 
   /** The next round gives the line its full backup, also if another archiver has begun it. */
-  async #offerLine(later: LaterLines, own: Line, { history }: MemberProgress): Promise<void> {
-    const createdMs = this.#ports.clock.wallMs();
-    const origin = { ...own.origin, reason: 'fork', name: null, createdMs } as const;
-    const line = await later.repository.offerLine(later.nextNumber, origin);
+  async #offerLine(later: LaterLines, own: Line, { history, zxid }: MemberProgress): Promise<void> {
+    const line = await later.repository.offerLine(later.nextNumber, {
+      reason: 'fork',
+      name: null,
+      ensembleName: own.origin.ensembleName,
+      members: own.origin.members,
+      createdMs: this.#ports.clock.wallMs(),
+      forkZxid: zxid,
+    });
     if (history?.id) await line?.recordHistoryId(history.id);
   }
 
   #rivalProblem(): string | null {
-    const served = this.#later?.served;
-    return served && this.#target ? rivalText(this.#target.line, served) : null;
+    const taken = this.#later?.taken;
+    return taken && this.#target ? rivalText(this.#target.line, taken) : null;
   }
 
   /** Stores the first snapshot after an unverified election, so that restores need not cross it. */
@@ -223,7 +234,10 @@ export class Archiver {
     return target;
   }
 
-  /** The spool of a member that is down is still stored, so a line is needed without an answer. */
+  /**
+   * Returns the member's own line. If the member does not answer, this guesses the last line or the
+   * newest, so that the round can still move the spool to the store.
+   */
   async #chooseLine(repository: Repository, newest: Line): Promise<Line> {
     const { member } = this.#ports;
     const progress = newest.number === 1 ? null : await member.ask().catch(problemOf);
@@ -298,7 +312,8 @@ export class Archiver {
    * The files of a member that does not serve may be about to be replaced, so it is asked first.
    */
   async #ask({ guard }: Target): Promise<MemberProgress> {
-    // The member may have begun to serve since, and would be refused by a line that is not its own.
+    // A guessed line may be of other members, and its guard would end the archiver with a
+    // ForkError. So a member that has just begun to answer waits for the next round.
     if (this.#doubtOfLine !== null) throw new ArchiveError(this.#doubtOfLine);
     const timeMs = this.#ports.clock.wallMs();
     const progress = await this.#ports.member.ask();

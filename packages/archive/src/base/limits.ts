@@ -80,8 +80,9 @@ export const backupLimits = {
   /** A store of up to this age at the first drill of a server gets the default period. */
   newStoreMs: 86_400_000,
   /**
-   * The age from which archivers leave a damaged line that was begun as a remedy. Each line costs a
-   * full backup, so a store that damages all objects must not get one in every minute.
+   * Archivers replace a line whose end is damaged by a new one. If the damaged line has itself
+   * replaced another, they wait until it has this age: each line costs a full backup, and a store
+   * that damages every object would get one in every minute.
    */
   damagePauseMs: 86_400_000,
   /** Time between an archiver's checks for the call of a restore, unless its interval is less. */

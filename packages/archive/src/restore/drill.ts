@@ -6,6 +6,7 @@ import { gapsBetween, type Line, type Range, type RangeGap } from '../store/line
 import { lineSource, type Stage } from '../store/line-source.ts';
 import { requireEnd } from '../store/lost-end.ts';
 import type { Repository } from '../store/repository.ts';
+import { returnDamage } from '../store/store-errors.ts';
 import { verifyLine } from '../store/verify-line.ts';
 import { digestOf, rebuildTree, snapshotBytesOf } from './rebuild-tree.ts';
 
@@ -14,7 +15,7 @@ import { digestOf, rebuildTree, snapshotBytesOf } from './rebuild-tree.ts';
  * every object of the store. The result is exact and keeps its sessions, since later transactions
  * refer to them.
  *
- * @throws ArchiveError when an object is damaged, or the tree differs from the server's
+ * @throws ArchiveError when that line is damaged, or the tree differs from that of the server
  */
 export async function drill(repository: Repository, options: DrillOptions): Promise<DrillReport> {
   const line = await repository.currentLine();
@@ -28,7 +29,14 @@ export async function drill(repository: Repository, options: DrillOptions): Prom
   }
   // The restore comes first: an old damaged object must not prevent new full backups.
   const restored = await restoreEnd(line, newest, options);
-  for (const each of await repository.lines()) await verifyLine(each);
+  await verifyLine(line);
+  // The remedy for damage is a new line. The old one expires only by the prune after a drill.
+  const earlierDamage: string[] = [];
+  for (const other of await repository.lines()) {
+    const damage =
+      other.number === line.number ? null : await verifyLine(other).catch(returnDamage);
+    if (damage) earlierDamage.push(damage.key);
+  }
   const createdMs = ranges.flatMap(({ fullBackups }) => fullBackups.map((each) => each.createdMs));
   return {
     ...restored,
@@ -36,6 +44,7 @@ export async function drill(repository: Repository, options: DrillOptions): Prom
     lastTimeMs: newest.throughTimeMs,
     sinceMs: Math.min(...createdMs),
     gaps: gapsOf(ranges),
+    earlierDamage,
   };
 }
 
@@ -64,6 +73,8 @@ export interface DrillReport {
   /** The time of the line's oldest full backup. */
   readonly sinceMs: number;
   readonly gaps: readonly DrillGap[];
+  /** The key of the first damaged object in each other line that has one. */
+  readonly earlierDamage: readonly string[];
 }
 
 /** A gap that a drill has found. */

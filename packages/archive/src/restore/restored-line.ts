@@ -23,16 +23,25 @@ export class RestoredLine {
     this.#line = line;
   }
 
-  /** Stores a restore. The line counts from its last object on, so a failure changes nothing. */
+  /**
+   * Stores a restore. The line counts from its last object on, so a failure changes nothing.
+   *
+   * @param replacesRunning see `LineOrigin`
+   */
   static async begin(
     repository: Repository,
     plan: RestorePlan,
     createdMs: number,
+    replacesRunning = false,
   ): Promise<RestoredLine> {
     const { epoch, members, digest, lastTimeMs, lastZxid } = plan;
     const ensembleName = (await repository.currentLine())?.origin.ensembleName ?? null;
     const origin = { name: `r${epoch}`, ensembleName, members, createdMs };
-    const line = await repository.beginLine({ reason: 'restore', ...origin });
+    const line = await repository.beginLine({
+      reason: 'restore',
+      ...origin,
+      ...(replacesRunning && { replacesRunning }),
+    });
     const facts = {
       epoch,
       targetZxid: plan.target.zxid,

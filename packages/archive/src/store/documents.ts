@@ -22,6 +22,10 @@ export interface LineOrigin {
   /** The `server.N` lines; none for a standalone server. */
   readonly members: readonly string[];
   readonly createdMs: number;
+  /** Of a line that an archiver has begun: the zxid that its member had then. */
+  readonly forkZxid?: number;
+  /** Of a restore with `--new-members`: the former members were still serving. */
+  readonly replacesRunning?: boolean;
 }
 
 /** The content of `history.json`. */
@@ -141,6 +145,8 @@ export const originShape: Shape<LineOrigin> = {
   ensembleName: field.orNull(text),
   members: field.texts,
   createdMs: natural,
+  forkZxid: field.optional(natural),
+  replacesRunning: field.optional(field.flag),
 };
 
 /** The fields of `LineHistory`. */

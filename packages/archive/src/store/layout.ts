@@ -6,6 +6,7 @@
  * drills/<number>.json
  * <line>/backup.json
  * <line>/history.json
+ * <line>/rivals/<line>.json
  * <line>/ranges/<range>.json
  * <line>/snapshots/snapshot.<zxid>.<tag>.gz, and .json
  * <line>/logs/<range>/<day>/log.<zxid>.gz

@@ -57,6 +57,22 @@ export class Line {
     if (await this.objects.putDocument(key, { historyId })) this.#historyId = historyId;
   }
 
+  /** Records that the members of an earlier line have served while this was the newest one. */
+  async addRival({ number }: Line): Promise<void> {
+    await this.objects.putDocument(`${this.prefix}rivals/${numberName(number)}.json`, {});
+  }
+
+  /** Returns the numbers of the lines that `addRival` has recorded. */
+  async rivals(): Promise<number[]> {
+    const folder = `${this.prefix}rivals/`;
+    const numbers: number[] = [];
+    for await (const key of this.objects.store.list(folder)) {
+      const number = leadingNumber(key.slice(folder.length));
+      if (number !== null) numbers.push(number);
+    }
+    return numbers;
+  }
+
   /** Whether a range has begun. Logs and restored members show that even if its start is lost. */
   async hasBegun(): Promise<boolean> {
     for (const folder of ['ranges/', 'logs/', 'restore/ready/']) {

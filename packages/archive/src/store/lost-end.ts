@@ -42,8 +42,12 @@ export async function requireEnd(line: Line): Promise<void> {
 
 /** Returns the highest epoch in the name and the keys of a line, whether it is usable or not. */
 export async function shownEpoch(line: Line): Promise<number> {
-  const named = Number(/^r(\d+)$/.exec(line.origin.name ?? '')?.[1] ?? 0);
-  return Math.max(named, epochOf(await highestKeyZxid(line)));
+  return Math.max(restoreEpochOf(line), epochOf(await highestKeyZxid(line)));
+}
+
+/** Returns the epoch in the name of a restore; 0 for any other line. */
+export function restoreEpochOf({ origin }: Line): number {
+  return Number(/^r(\d+)$/.exec(origin.name ?? '')?.[1] ?? 0);
 }
 
 /** Returns the highest zxid in the keys of a line, without reading an object. */

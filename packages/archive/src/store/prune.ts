@@ -30,7 +30,7 @@ export async function planPrune(repository: Repository, sinceMs: number): Promis
   const lines = await repository.lines();
   const usable: { line: Line; backup: FullBackup }[] = [];
   // The members on both sides of a restore may serve, and each side continues its own line.
-  const restoreNumber = lines.findLast(({ origin }) => origin.reason === 'restore')?.number ?? 0;
+  const rivals = (await Promise.all(lines.map((line) => line.rivals()))).flat();
   const recent = new Set<Line>();
   for (const line of lines) {
     // The remedy for damage is a new line, and the old one has to expire.
@@ -39,7 +39,7 @@ export async function planPrune(repository: Repository, sinceMs: number): Promis
       : line.ranges().catch(returnDamage));
     if (ranges instanceof Error) continue;
     const endMs = ranges.at(-1)?.throughTimeMs ?? -Infinity;
-    if (line.number <= restoreNumber && endMs > sinceMs) recent.add(line);
+    if (rivals.includes(line.number) && endMs > sinceMs) recent.add(line);
     for (const { fullBackups } of ranges) {
       usable.push(...fullBackups.map((backup) => ({ line, backup })));
     }

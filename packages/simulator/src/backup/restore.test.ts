@@ -372,6 +372,17 @@ test('a standalone server does not pass for an ensemble whose members are not re
   await assert.rejects(plan({ newMembers: false, recordedMembers: [] }), /other members.*--clone/);
 });
 
+test('damage fails a drill until a new line has begun, and is then only reported', async () => {
+  const { store, repository, line, archiver, runDrill } = await setUp([create('/a')]);
+  const { key } = (await line.fullBackups())[0] ?? assert.fail();
+  assert.deepEqual((await runDrill()).earlierDamage, []);
+  store.objects.set(key, Uint8Array.of(0));
+  await assert.rejects(runDrill(), /Cannot use/);
+  await repository.beginLine({ ...line.origin, reason: 'fork' });
+  await archiver.archiveNow();
+  assert.deepEqual((await runDrill()).earlierDamage, [key]);
+});
+
 test('a drill fails when the newest range has lost its full backup', async () => {
   const { line, zxid, runDrill } = await setUp([create('/a')]);
   await line.objects.putDocument(line.rangeKey(2), { baseZxid: zxid + 5 });

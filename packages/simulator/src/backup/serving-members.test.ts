@@ -1,6 +1,13 @@
 import assert from 'node:assert/strict';
 import test from 'node:test';
-import { ArchiveError, type Archiver, type MemberHistory, planPrune } from '@meerkat/archive';
+import {
+  ArchiveError,
+  type Archiver,
+  findOwnLine,
+  type MemberHistory,
+  planPrune,
+  requireJoinable,
+} from '@meerkat/archive';
 import { makeZxid } from '@meerkat/protocol';
 import { boundsOf, ScriptedMember, scriptedBackup } from '../testing/scripted-backup.ts';
 
@@ -28,9 +35,14 @@ async function backedUp(id: string | null) {
 }
 
 /** That backup after a restore, whose member has not started yet. */
-async function restoredBackup(id: string | null = 'old') {
+async function restoredBackup(id: string | null = 'old', replacesRunning = false) {
   const backup = await backedUp(id);
-  const origin = { ...backup.line.origin, reason: 'restore', name: 'r100' } as const;
+  const origin = {
+    ...backup.line.origin,
+    reason: 'restore',
+    name: 'r100',
+    replacesRunning,
+  } as const;
   const restore = await backup.repository.beginLine(origin);
   const restored = memberWith(id && 'new', id)
     .snapshot(start)
@@ -58,18 +70,64 @@ for (const id of ['old', null]) {
     assert.equal(await settle(archiverOf(restored)), null);
     const problem = await settle(archiverOf(original.log(1, 2, 3)));
     assert.match(problem ?? '', /go to store\/000001.*other one, in store\/000002.*--new-timeline/);
-    await assert.rejects(archiverOf(original).archiveNow(), /Two ensembles have served/);
+    await assert.rejects(archiverOf(original).archiveNow(), /Two ensembles use the store/);
     assert.deepEqual(await allBounds(), [[[0, 3]], [[start, next]]]);
   });
-}
 
-test('restored members that serve second continue the line of their restore', async () => {
-  const { original, restored, archiverOf, allBounds } = await restoredBackup();
-  assert.equal((await archiverOf(original).archiveNow()).number, 3);
-  assert.match((await settle(archiverOf(restored))) ?? '', /go to store\/000002.*store\/000003/);
-  assert.equal(await settle(archiverOf(original)), null);
-  assert.deepEqual(await allBounds(), [[[0, 2]], [[start, next]], [[0, 2]]]);
-});
+  test(`restored members that serve second continue the line of their restore (${kind})`, async () => {
+    const { original, restored, archiverOf, allBounds, repository } = await restoredBackup(id);
+    assert.equal((await archiverOf(original).archiveNow()).number, 3);
+    assert.match((await settle(archiverOf(restored))) ?? '', /go to store\/000002.*store\/000003/);
+    assert.equal(await settle(archiverOf(original)), null);
+    assert.deepEqual(await allBounds(), [[[0, 2]], [[start, next]], [[0, 2]]]);
+    assert.deepEqual(await (await repository.currentLine())?.rivals(), [2]);
+  });
+
+  test(`restored members do not take a line that the originals have just begun (${kind})`, async () => {
+    const { original, restored, archiverOf, allBounds } = await restoredBackup(id);
+    await archiverOf(original).runRound();
+    await settle(archiverOf(restored));
+    assert.deepEqual(await allBounds(), [[[0, 2]], [[start, next]], []]);
+  });
+
+  test(`originals keep their line when elections reach the epoch of a restore (${kind})`, async () => {
+    const { original, archiverOf, allBounds } = await restoredBackup(id);
+    await archiverOf(original.snapshot(2)).archiveNow();
+    assert.equal(await settle(archiverOf(original.log(next).snapshot(next))), null);
+    original.files.delete('snapshot.2');
+    assert.equal(await settle(archiverOf(original.log(next + 1))), null);
+    assert.deepEqual((await allBounds()).slice(1), [[[start, start]], [[2, next + 1]]]);
+  });
+
+  test(`originals go on and can join after the restored side has begun a line (${kind})`, async () => {
+    const { original, restored, archiverOf, allBounds, repository, line } =
+      await restoredBackup(id);
+    await settle(archiverOf(restored));
+    const newest = await repository.beginLine({ ...line.origin, reason: 'fork' });
+    assert.equal(await settle(archiverOf(restored)), null);
+    assert.match((await settle(archiverOf(original.log(3)))) ?? '', /000001.*store\/000003/);
+    assert.deepEqual(await allBounds(), [[[0, 3]], [[start, next]], [[start, next]]]);
+    const { history } = original;
+    const own = await findOwnLine(original, { history }, repository, newest);
+    assert.equal(own.number, 1);
+    await requireJoinable(original, history, { repository, line: own });
+  });
+
+  test(`originals leave the newest line to successors that were named beside them (${kind})`, async () => {
+    const { original, restored, archiverOf, allBounds, restore } = await restoredBackup(id, true);
+    assert.match((await settle(archiverOf(original.log(3)))) ?? '', /Two ensembles/);
+    assert.equal(await settle(archiverOf(restored)), null);
+    assert.deepEqual(await allBounds(), [[[0, 3]], [[start, next]]]);
+    assert.deepEqual(await restore.rivals(), [1]);
+  });
+
+  test(`an ordinary restore has no rival, even with an old disk nearby (${kind})`, async () => {
+    const { restored, archiverOf, restore } = await restoredBackup(id);
+    assert.equal(await settle(archiverOf(restored)), null);
+    await settle(archiverOf(memberWith(id).log(1)));
+    assert.deepEqual(await restore.rivals(), []);
+  });
+}
 
 test('an archiver that starts before its member serves still finds its line', async () => {
   const { original, archiverOf, allBounds } = await restoredBackup();

@@ -66,6 +66,19 @@ test('a member with another history is not admitted, and begins no line', async 
   assert.equal((await lines()).length, 1);
 });
 
+test('a new member joins an ensemble whose line another ensemble has followed', async (t) => {
+  const { joinAs, lines, store } = setUp(t);
+  const first = await joinAs('first');
+  const line = (await lines())[0] ?? assert.fail();
+  await line.recordHistoryId('a'.repeat(32));
+  await line.objects.putDocument(line.rangeKey(1), { baseZxid: 0 });
+  const repository = await Repository.open(store, nodeCodec(null));
+  const later = await repository.beginLine({ ...line.origin, reason: 'fork' });
+  await later.recordHistoryId('b'.repeat(32));
+  assert.equal((await joinAs('new', [first])).storeId, first.storeId);
+  await assert.rejects(joinAs('empty', [first], 'c'.repeat(32)), /another history/);
+});
+
 test('a store that this or another member has joined is not created again', async (t) => {
   const { store, joinAs } = setUp(t);
   const first = await joinAs('first');

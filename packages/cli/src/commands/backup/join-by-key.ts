@@ -13,6 +13,7 @@ import {
   type ArchivedMember,
   ArchiveError,
   type Codec,
+  findOwnLine,
   type MemberProgress,
   type ObjectStore,
   Repository,
@@ -100,11 +101,13 @@ async function openOrCreate(
 
 async function requireAdmission(
   joining: Joining,
-  { history = { id: null, formerId: null } }: MemberProgress,
+  progress: MemberProgress,
   repository: Repository,
 ): Promise<void> {
   const { member, store } = joining;
-  const line = await repository.currentLine();
+  const { history = { id: null, formerId: null } } = progress;
+  const newest = await repository.currentLine();
+  const line = newest && (await findOwnLine(member, progress, repository, newest));
   if (line !== null)
     await requireJoinable(member, history, { repository, line, stage: temporaryFile });
   const isAdmitted = async () =>

@@ -87,6 +87,7 @@ function reportLines(report: DrillReport): string[] {
       `restored in ${(report.elapsedMs / 1000).toFixed(1)} s: ${counted(report.znodeCount, 'znode')}, ${proof}`,
     `the backup ends at ${end}${report.isSaved ? '; saved as a full backup' : ''}`,
     ...(gaps.length > 0 ? gaps : [`no gap since ${timeText(report.sinceMs)}`]),
+    ...report.earlierDamage.map((key) => `an earlier timeline has a DAMAGED object: ${key}`),
   ];
 }
 

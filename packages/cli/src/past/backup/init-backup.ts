@@ -8,6 +8,7 @@ import {
   ArchiveError,
   Archiver,
   existingBackupError,
+  findOwnLine,
   type Line,
   type ObjectStore,
   observePhases,
@@ -150,8 +151,9 @@ export async function joinBackup(
     ? beginFork(repository, member, change)
     : repository.currentLine());
   if (line !== null && !options.newTimeline) {
-    const stored = { repository, line, stage: temporaryFile };
-    await requireJoinable(member.stopped(), member.history(), stored);
+    const [files, history] = [member.stopped(), member.history()];
+    const own = await findOwnLine(files, { history }, repository, line);
+    await requireJoinable(files, history, { repository, line: own, stage: temporaryFile });
   }
   const wanted = { ...settings, storeId: id, isContinuous: true };
   const { identity, isOwn } = await readBackupFiles(member.dataDir);
@@ -193,6 +195,7 @@ export async function backUpNow(place: string, options: NowOptions): Promise<voi
   const repository = await (isNew
     ? createRepository(local, settings)
     : openJoined(local, settings));
+  if (!isNew) await repository.refuseOverwriting();
   await recordWriter(repository.objects, requireIdentity(local.dataDir));
   const clock = { wallMs: Date.now };
   const archiver = new Archiver({

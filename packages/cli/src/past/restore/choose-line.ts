@@ -21,7 +21,8 @@ export interface StoredLine {
 /**
  * Returns the line that `place` names, or the newest one that had begun at the point.
  *
- * @throws ArchiveError when a time or `latest` would silently give an earlier state
+ * @throws ArchiveError when a time or `latest` would silently give an earlier state, or that of
+ *   another ensemble
  */
 export async function chooseLine(
   lines: readonly StoredLine[],
@@ -45,8 +46,23 @@ export async function chooseLine(
     if (!isLater) break;
   }
   if (chosen === undefined) throw noFullBackupError(place);
-  if (isOpen) await refuseUnusedRestore(chosen, lines);
+  if (!isOpen) return chosen;
+  await refuseUnusedRestore(chosen, lines);
+  await refuseRivals(chosen, lines);
   return chosen;
+}
+
+/** The store cannot know which of two ensembles the clients have used. */
+async function refuseRivals({ line }: StoredLine, lines: readonly StoredLine[]): Promise<void> {
+  const numbers = await line.rivals();
+  const rivals = lines.map((each) => each.line).filter(({ number }) => numbers.includes(number));
+  if (rivals.length === 0) return;
+  const options = [...rivals, line].map(({ address }) => `--source ${shellWord(address)}`);
+  throw new ArchiveError(
+    'Cannot choose a timeline: since a restore, more than one ensemble has served, each with a ' +
+      'timeline of its own. Compare them with `meerkat backup list --store <store>`, and pass ' +
+      `${options.join(' or ')} to meerkat restore.`,
+  );
 }
 
 async function refuseLostEnd({ line, lostEnd }: StoredLine, point: Point): Promise<void> {

@@ -2,7 +2,13 @@
 import { hostname } from 'node:os';
 import { resolve } from 'node:path';
 import { setTimeout as delay } from 'node:timers/promises';
-import { ArchiveError, callArchivers, listWriters, type Repository } from '@meerkat/archive';
+import {
+  ArchiveError,
+  callArchivers,
+  listWriters,
+  type Repository,
+  type Writer,
+} from '@meerkat/archive';
 import { readBackupFiles } from '@meerkat/archive/member-files';
 import type { ReplicaConfig } from '@meerkat/engine';
 import { isSameDirectory } from '@meerkat/server/offline';
@@ -41,13 +47,18 @@ export async function requireOriginal(
   );
 }
 
+/** Returns a server that backs up to a store and serves. Writes there, and takes some seconds. */
+export async function findServing({ objects }: Repository): Promise<Writer | null> {
+  return callArchivers(objects, await listWriters(objects), delay);
+}
+
 /**
- * Tells a copy with all names of its original from it. Writes to the store, and takes some seconds.
+ * Tells a copy with all names of its original from it.
  *
  * @throws ArchiveError if a server that backs up to the store still serves
  */
-export async function requireStopped({ objects }: Repository): Promise<void> {
-  const running = await callArchivers(objects, await listWriters(objects), delay);
+export async function requireStopped(repository: Repository): Promise<void> {
+  const running = await findServing(repository);
   if (running === null) return;
   throw new ArchiveError(
     `Cannot restore: the backup is of a server that still runs (${running.host}:${running.path}), ` +

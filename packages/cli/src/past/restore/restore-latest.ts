@@ -40,7 +40,9 @@ export async function restoreLatest(file: string, waitMs: number): Promise<void>
     const line = await repository.currentLine();
     if (line === null) throw noFullBackupError(store, keyFile);
     const isUnused = (await (await storeSource(line)).logs()).length === 0;
-    const restore = isUnused ? await RestoredLine.of(line) : null;
+    // A restore lacks the writes of members that have served since, so the operator must choose.
+    const isLatest = isUnused && (await line.rivals()).length === 0;
+    const restore = isLatest ? await RestoredLine.of(line) : null;
     // After the store, since a restore that is in use then shows a leader.
     const running = await findRunningMember(config);
     if (running !== null) {

@@ -19,7 +19,7 @@ import { adviceWithoutStore, continueBackup } from '../backup/continue-backup.ts
 import { splitPlace } from '../open-repository.ts';
 import { refusingUnverified } from '../unverified.ts';
 import { localMember, withLock } from './local-member.ts';
-import { requireOriginal, requireStopped } from './require-original.ts';
+import { findServing, requireOriginal, requireStopped } from './require-original.ts';
 import type { RestoreOptions } from './restore-options.ts';
 import { type Outcome, printRestore } from './restore-output.ts';
 import { openHistories, replacedId, repositoryOf, snapshotFile } from './restore-sources.ts';
@@ -128,8 +128,11 @@ async function restoreFirst(restore: Restore): Promise<Outcome> {
   }
   const outcome = { kind: 'first', epoch: plan.epoch, plan, beginsLine } as const;
   if (!apply) return outcome;
+  const replacesRunning = beginsLine && newMembers && (await findServing(repository)) !== null;
   await member.stage(plan.snapshot(), plan.sizeBytes);
-  const line = beginsLine ? await RestoredLine.begin(repository, plan, Date.now()) : null;
+  const line = beginsLine
+    ? await RestoredLine.begin(repository, plan, Date.now(), replacesRunning)
+    : null;
   await install(restore, plan.epoch);
   return announce(restore, outcome, line);
 }
