@@ -63,8 +63,8 @@ export interface StoppingMember<Client> {
 const movesPerSecondMin = 150;
 
 /**
- * With `returnMs` and the ten seconds of the stop itself, the process ends within a minute. A member
- * whose clients need a higher rate has more cores, and so have the others.
+ * With `returnMs` and the ten seconds of the stop itself, the process ends within a minute. A
+ * member whose clients need a higher rate has more cores, and so have the others.
  */
 const movingMsMax = 45_000;
 
