@@ -52,7 +52,7 @@ export const History = Type.Object({
   ),
   lateMembers: Type.Optional(
     Type.Array(Type.Object({ id: Type.String(), sinceMs: TimeMs }), {
-      description: 'With `ensemble`: the members that the points before their start lack',
+      description: 'With `ensemble`: members whose figures are missing before `sinceMs`',
     }),
   ),
 });

@@ -36,7 +36,9 @@ export const Session = Type.Object({
     Type.Object(
       {
         ...Type.Pick(Rule, ['requestsPerSecond', 'bytesPerSecond']).properties,
-        waitMsPerSecond: Type.Number({ description: 'The time for which it has waited for it' }),
+        waitMsPerSecond: Type.Number({
+          description: 'Time per second for which the limit delays the session',
+        }),
       },
       { description: 'The lowest rates of the rules that limit it' },
     ),

@@ -203,6 +203,8 @@ export const adminLimits = {
   exactCostSamples: 1000,
   /** Number of addresses, of users and of subtrees whose costs are kept for a period. */
   costNamesMax: 2000,
+  /** Number of single znodes whose costs are kept for a period. Each lock brings a new name. */
+  costZnodesMax: 200,
   /** Length of the path of such a subtree. */
   subtreeBytesMax: 256,
   /** The share of the tree from which on a subtree is listed as large. */

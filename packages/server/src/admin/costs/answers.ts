@@ -2,6 +2,7 @@ import type { SubtreeSize } from '@meerkat/api';
 import { noNode } from '@meerkat/engine';
 import { parentOf } from '@meerkat/protocol';
 import type { AdminContext } from '../access/admin-context.ts';
+import { isSuperuser } from '../access/visitor-access.ts';
 import type { Sliced } from '../base/query-types.ts';
 import type { Visitor } from '../base/visitor.ts';
 import type { MemberRates } from '../inquiries/questions.ts';
@@ -34,7 +35,7 @@ export class CostAnswers {
 
   /**
    * Returns the first `limit` of the paths that the visitor can read. A name whose parent is gone
-   * may have been private, and no ACL is left to tell.
+   * may have been private, and no ACL is left to tell, so only a superuser sees it.
    */
   *readablePaths(visitor: Visitor, paths: readonly string[], limit: number): Sliced<string[]> {
     const { access, replica } = this.#context;
@@ -43,7 +44,8 @@ export class CostAnswers {
       if (readable.length === limit) break;
       const hasParent =
         path === '/' || replica.state.tree.znodes.findString(parentOf(path)) !== noNode;
-      if (hasParent && access.maySeeZnode(visitor, path)) readable.push(path);
+      if (isSuperuser(visitor) || (hasParent && access.maySeeZnode(visitor, path)))
+        readable.push(path);
       yield;
     }
     return readable;

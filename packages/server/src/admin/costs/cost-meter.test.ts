@@ -33,7 +33,7 @@ function meterOf() {
     }
   };
   const rate = () => meter.ratesOfConnection(connection as unknown as ClientConnection);
-  return { meter, seconds, rate };
+  return { connection, meter, seconds, rate };
 }
 
 function requestOf(path: string): ClientRequest {
@@ -75,11 +75,30 @@ test('the busiest znode is named at any depth, among more names than are kept', 
       if (round % 10 === 0) meter.onCost(requestOf('/app/deep/er/big'), 1, 400, 5000);
     }
   });
-  const busiest = meter.rates().subtree.sort(([, a], [, b]) => b.bytesPerSecond - a.bytesPerSecond);
-  assert.deepEqual(
-    busiest.slice(0, 4).map(([path]) => path),
-    ['/app', '/app/deep', '/app/deep/er/big', '/app/jobs'],
-  );
+  const { subtree, znode = [] } = meter.rates();
+  const busiest = znode.sort(([, a], [, b]) => b.bytesPerSecond - a.bytesPerSecond);
+  assert.equal(busiest[0]?.[0], '/app/deep/er/big');
+  assert.deepEqual(subtree.map(([path]) => path).sort(), ['/app', '/app/deep', '/app/jobs']);
+});
+
+test('the names of many locks do not displace a quiet subtree', () => {
+  const { meter, seconds } = meterOf();
+  let count = 0;
+  meter.onCost(requestOf('/quiet'), 1, 1, 1);
+  seconds(4, 0, () => {
+    for (let round = 0; round < 900; round++) meter.onCost(requestOf(`/l/${count++}`), 1, 20, 20);
+  });
+  assert.equal(new Map(meter.rates().subtree).get('/quiet')?.requestsPerSecond, 0.25);
+});
+
+test('a wait for a limit leaves the rate of a connection that then stays silent', () => {
+  const { connection, meter, seconds } = meterOf();
+  Object.assign(connection, { rules: { limit: { requestsPerSecond: 1 } } });
+  seconds(1, 1);
+  connection.limitedMs = 900;
+  seconds(30, 0);
+  const { limit } = meter.ratesOfConnection(connection as unknown as ClientConnection);
+  assert.equal(limit?.waitMsPerSecond, 0);
 });
 
 test('the rate of a connection is that of the last seconds, whenever it was last asked for', () => {

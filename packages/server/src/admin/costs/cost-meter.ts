@@ -12,8 +12,8 @@ import { adminLimits } from '../base/limits.ts';
 import type { ConnectionRates, MemberRates } from '../inquiries/questions.ts';
 import { noTotals, rateBetween, ratesBetween } from '../sessions/request-rates.ts';
 import { type Totals, totalsOf, unitMs, usersOf } from '../sessions/session-facts.ts';
-import { CostTable, type Group, groups } from './cost-table.ts';
-import { subtreesOf } from './subtrees.ts';
+import { CostTable, type Group } from './cost-table.ts';
+import { countedPathsOf } from './subtrees.ts';
 
 /**
  * Measures what the clients of this member cost, by address, user and subtree.
@@ -77,8 +77,8 @@ export class CostMeter implements CostObserver, TimerListener {
 
   /** Returns the rates of the last periods. */
   rates(): MemberRates {
-    const [address, user, subtree] = groups.map((group) => [...this.#ratesOf(group).entries()]);
-    return { address, user, subtree } as MemberRates;
+    const of = (table: Table): [string, CostRates][] => [...this.#ratesOf(table).entries()];
+    return { address: of('address'), user: of('user'), subtree: of('subtree'), znode: of('znode') };
   }
 
   /** Returns the rates of one connection in the last periods. */
@@ -104,14 +104,14 @@ export class CostMeter implements CostObserver, TimerListener {
     return Math.max(0, this.#samples - adminLimits.exactCostSamples);
   }
 
-  #ratesOf(group: Group): CostTable {
-    // Subtrees are counted at once, and connections only at the end of a second.
-    const endMs =
-      group === 'subtree' ? this.#clock.monotonicMs() : (this.#periods[0] as Period).endMs;
+  #ratesOf(table: Table): CostTable {
+    // Paths are counted at once, and connections only at the end of a second.
+    const isOfPaths = table === 'subtree' || table === 'znode';
+    const endMs = isOfPaths ? this.#clock.monotonicMs() : (this.#periods[0] as Period).endMs;
     const spanMs = endMs - (this.#periods.at(-1) as Period).startMs;
     const rates = new CostTable();
     for (const period of this.#periods) {
-      for (const [name, sums] of period[group].entries()) {
+      for (const [name, sums] of period[table].entries()) {
         rates.add(name, sums, 1000 / Math.max(spanMs, 1000));
       }
     }
@@ -123,7 +123,8 @@ export class CostMeter implements CostObserver, TimerListener {
     const { address, authIds, stats, transferredBytes, waitedMs, hasCreatedSession } = connection;
     const mark = this.#marks.get(connection);
     const before = mark?.totals ?? noTotals;
-    const isIdle = before.bytes === transferredBytes && before.waitedMs === waitedMs;
+    const hasWaited = before.waitedMs !== waitedMs || before.limitedMs !== connection.limitedMs;
+    const isIdle = before.bytes === transferredBytes && !hasWaited;
     if (mark !== undefined && isIdle && leastWaitMs === 0) return;
     const totals = totalsOf(connection);
     const isNew = hasCreatedSession && mark?.hasCreatedSession !== true;
@@ -153,7 +154,10 @@ export class CostMeter implements CostObserver, TimerListener {
       bytesPerSecond: bytes,
     };
     this.#samples++;
-    for (const path of subtreesOf(request)) this.#periods[0]?.subtree.add(path, sums);
+    const [current] = this.#periods as [Period];
+    const { subtrees, znode } = countedPathsOf(request);
+    for (const path of subtrees) current.subtree.add(path, sums);
+    if (znode !== undefined) current.znode.add(znode, sums);
   }
 }
 
@@ -171,13 +175,16 @@ function totalsAt(startMs: number, mark: Mark | undefined): Totals {
   return (start ?? mark)?.totals ?? noTotals;
 }
 
+type Table = Group | 'znode';
+
 /** Its tables have sums in the fields of the rates. */
-interface Period extends Readonly<Record<Group, CostTable>> {
+interface Period extends Readonly<Record<Table, CostTable>> {
   readonly startMs: number;
   endMs: number;
 }
 
 function periodFrom(startMs: number): Period {
   const [address, user, subtree] = [new CostTable(), new CostTable(), new CostTable()];
-  return { startMs, endMs: startMs, address, user, subtree };
+  const znode = new CostTable(adminLimits.costZnodesMax);
+  return { startMs, endMs: startMs, address, user, subtree, znode };
 }

@@ -15,6 +15,11 @@ export type Group = (typeof groups)[number];
  */
 export class CostTable {
   readonly #rows = new Map<string, Amounts>();
+  readonly #namesMax: number;
+
+  constructor(namesMax: number = adminLimits.costNamesMax) {
+    this.#namesMax = namesMax;
+  }
 
   add(name: string, amounts: Partial<Amounts>, factor = 1): void {
     const row = this.#rows.get(name) ?? this.#addRow(name);
@@ -34,9 +39,8 @@ export class CostTable {
   }
 
   #addRow(name: string): Amounts {
-    const { costNamesMax } = adminLimits;
-    if (this.#rows.size >= costNamesMax) {
-      for (const each of this.ranked().slice(costNamesMax / 2)) this.#rows.delete(each.name);
+    if (this.#rows.size >= this.#namesMax) {
+      for (const each of this.ranked().slice(this.#namesMax / 2)) this.#rows.delete(each.name);
     }
     const row = { ...zeros };
     this.#rows.set(name, row);

@@ -88,5 +88,8 @@ function tablesOf(members: readonly MemberRates[]): Record<Group, CostTable> {
       tables[group].add(name, rates);
     }
   }
+  for (const [path, rates] of members.flatMap(({ znode = [] }) => znode)) {
+    tables.subtree.add(path, rates);
+  }
   return tables;
 }

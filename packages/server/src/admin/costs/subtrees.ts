@@ -2,23 +2,30 @@ import type { ClientRequest } from '@meerkat/engine';
 import { decodeUtf8, OpCode } from '@meerkat/protocol';
 import { adminLimits } from '../base/limits.ts';
 
-/**
- * Returns the paths that a request counts for: its subtrees of the first two levels, and its own
- * znode. A multi counts for its first operation.
- */
-export function subtreesOf({ type, reader, start }: ClientRequest): string[] {
+/** The paths that a request counts for. */
+interface CountedPaths {
+  /** That of the first name in its path, and that of the second one if more names follow. */
+  readonly subtrees: readonly string[];
+  /** Its own path, if that is below the first level. */
+  readonly znode?: string;
+}
+
+/** Returns the paths that a request counts for. A multi counts for its first operation. */
+export function countedPathsOf({ type, reader, start }: ClientRequest): CountedPaths {
   const { bytes, view, end } = reader;
   const isMulti = type === OpCode.multi || type === OpCode.multiRead;
   const pathStart = start + headerBytes + (isMulti ? multiHeaderBytes : 0) + 4;
-  if (pathStart >= end || bytes[pathStart] !== slash || pathless.has(type)) return [];
+  if (pathStart >= end || bytes[pathStart] !== slash || pathless.has(type)) return { subtrees: [] };
   const pathEnd = pathStart + view.getInt32(pathStart - 4);
-  if (pathEnd <= pathStart || pathEnd > end) return [];
+  if (pathEnd <= pathStart || pathEnd > end) return { subtrees: [] };
   const subtrees: string[] = [];
   const searchEnd = Math.min(pathEnd, pathStart + adminLimits.subtreeBytesMax);
   for (let at = pathStart + 1; at < searchEnd && subtrees.length < 2; at++) {
     if (bytes[at] === slash) subtrees.push(decodeUtf8(bytes, pathStart, at));
   }
-  return searchEnd === pathEnd ? [...subtrees, decodeUtf8(bytes, pathStart, pathEnd)] : subtrees;
+  if (searchEnd < pathEnd) return { subtrees };
+  const znode = decodeUtf8(bytes, pathStart, pathEnd);
+  return subtrees.length === 0 ? { subtrees: [znode] } : { subtrees, znode };
 }
 
 const headerBytes = 8;

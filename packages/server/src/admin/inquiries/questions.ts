@@ -36,7 +36,13 @@ export interface SampledSession extends Omit<Session, keyof CostRates>, Partial<
 export type ConnectionRates = Omit<CostRates, 'newSessionsPerSecond'>;
 
 /** The rates of one member, by name. */
-export type MemberRates = Record<'address' | 'user' | 'subtree', [string, CostRates][]>;
+export interface MemberRates extends Record<'address' | 'user' | 'subtree', [string, CostRates][]> {
+  /**
+   * Single znodes below the first level. They are not in `subtree`, because 0.8.0 would show the
+   * private names of deleted ones to every visitor.
+   */
+  znode?: [string, CostRates][];
+}
 
 /** The part of a transaction by which its author is found. */
 export interface Stamp {
