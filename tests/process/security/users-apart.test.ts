@@ -216,6 +216,7 @@ test('a removed user loses its locks when it connects again, long before its tim
   const id = `0x${BigInt.asUintN(64, leaving.sessionId).toString(16)}`;
   assert.match(await meerkat(`sessions ${id}`), /^CAUSE +blocked/m);
   assert.doesNotMatch(await meerkat(`sessions ${id}`), /^SILENT/m);
+  assert.match(await meerkat('user list'), /CN=leaving +blocked +nothing\b/);
   await leaving.close();
 });
 

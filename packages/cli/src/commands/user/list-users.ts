@@ -33,12 +33,17 @@ const columns: readonly Column<ListedUser>[] = [
   { title: 'IDENTITY', cell: ({ identity }) => identity },
   { title: 'STATE', cell: ({ state }) => (state === 'notAdmitted' ? 'not admitted' : state) },
   { title: 'MAY WRITE', cell: writeCell },
-  { title: 'MAY ALSO READ', cell: ({ read }) => read?.join(' ') || null },
+  { title: 'MAY ALSO READ', cell: readCell },
 ];
 
 function writeCell({ state, write }: ListedUser): string {
   if (state === 'superuser') return 'everything';
+  if (state === 'blocked') return 'nothing';
   return write === null ? 'not confined' : write.join(' ') || 'nothing';
+}
+
+function readCell({ state, read }: ListedUser): string | null {
+  return state === 'blocked' ? null : read?.join(' ') || null;
 }
 
 /** Runs `meerkat user list`. It shows what the ensemble enforces, whatever a folder says. */
