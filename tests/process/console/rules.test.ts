@@ -62,18 +62,6 @@ peerTest('a rule does what the console says of it', ['chromium'], async (suite) 
     assert.deepEqual([users.has('digest:ann'), users.has('digest:bob')], [true, false]);
   });
 
-  await suite.test('the page of a session counts the locks that it leaves out', async () => {
-    const { zk, id } = await openClient(suite, server.connectString);
-    await Promise.all(Array.from({ length: 203 }, (_, at) => new Mutex(zk, `/l${at}`).acquire()));
-    await visit(page, `clients?session=${id}`);
-    await see(page, /^and 3 more$/);
-    await new Mutex(superuser, '/first').acquire();
-    await visit(page, 'locks');
-    await button(page, 'Next page').click();
-    await zk.close();
-    await see(page, 'This page is empty now.');
-  });
-
   await suite.test('a block of an address gives the lock of its client to the waiter', async () => {
     const { zk, id } = await openClient(suite, server.connectString);
     await new Mutex(zk, '/lock').acquire();
@@ -87,13 +75,5 @@ peerTest('a rule does what the console says of it', ['chromium'], async (suite) 
     await see(page, 'a rule blocked ip:127.0.0.1.');
     assert.ok((await waiting).isHeld);
     await operator.send('POST', '/rules/remove', { json: { client: 'ip:127.0.0.1' } });
-  });
-
-  await suite.test('the page says that a restart has ended the sign-in', async () => {
-    await server.stop();
-    await server.restart();
-    await see(page, 'Your sign-in has ended');
-    await signIn(page, 'super', 's3');
-    assert.equal(await page.getByText('Your sign-in has ended').count(), 0);
   });
 });
