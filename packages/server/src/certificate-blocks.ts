@@ -36,8 +36,9 @@ export class CertificateBlocks {
   }
 
   /**
-   * Whether a connection to a client port has to be closed. Logs the reason. The handshake of a
-   * user is left to a replica that blocks it too, and that ends the session in it.
+   * Whether a connection to a client port has to be closed. Logs the reason. A removed user may
+   * send its handshake if the replica will refuse it, because the replica then ends the session
+   * that the handshake names. With public passwords, that could be the session of another client.
    */
   refuses({ stream, address }: ClientConnection, isHandshake = false): boolean {
     const { certificateClient, identities } = stream;
@@ -45,7 +46,8 @@ export class CertificateBlocks {
     const { state, intake } = this.#host.replica;
     const isUser = certificateClient?.startsWith('x509:') === true;
     const isEnforced = intake.isServing && state.rules.inForce.of(identities)?.isBlocked === true;
-    if (isHandshake && isUser && isEnforced) return false;
+    if (isHandshake && isUser && isEnforced && intake.ruleEnforcement.arePasswordsSecret)
+      return false;
     const message = `client refused: ${blockedReason(certificateClient)}`;
     logRefusal(this.#host.log, 'blocked-certificate', message, { address });
     return true;

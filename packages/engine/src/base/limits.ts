@@ -322,11 +322,6 @@ export const ruleLimits = {
   debtMsMax: 30_000,
   /** Number of handshakes per second that a block allows, to end a session or to sign in. */
   signInsPerSecond: 50,
-  /**
-   * Time in which a superuser that resumes its session from a blocked address begins to sign in,
-   * ms. Go's client first waits for the answer to its handshake, which may cross an ocean twice.
-   */
-  signInMs: 1000,
 } as const;
 
 /** The limits of the election port, `ElectionConfig.limits`. They have no configuration keys. */

@@ -1,5 +1,4 @@
 import { utf8 } from '@meerkat/protocol';
-import { ruleLimits } from '../base/limits.ts';
 import type { Clock } from '../base/ports.ts';
 import { type ClientConnection, ConnectionPhase } from '../connections/client-connection.ts';
 import type { ConnectionTable } from '../connections/connection-table.ts';
@@ -30,9 +29,9 @@ interface TimerHost {
  * Keeps the `rules` of each connection current, and closes the connections of blocked clients. Each
  * member does so for its own clients, whichever program leads.
  *
- * A block ends a session when its client comes back with it. That client has seen its connection
- * close, so it no longer counts on the locks that others get now. A client that stays away loses
- * its session by the timeout.
+ * A block ends a session when its client comes back with it, and the answer to that handshake is
+ * the expiry. A client that may still sign in as a superuser has to be let in first, so it learns
+ * of the end at its next handshake. A client that stays away loses its session by the timeout.
  */
 export class RuleEnforcement {
   readonly #state: ReplicaState;
@@ -61,12 +60,18 @@ export class RuleEnforcement {
     this.#applied = rules.inForce;
     for (const connection of Array.from(this.#host.connections.all())) {
       const before = connection.rules;
-      if (this.#update(connection)) this.#host.refuse(connection, 'blocked', detail);
+      if (this.#update(connection)) this.refuse(connection);
       else if (readsTheSame(before, connection.rules, hasSameReservations)) continue;
       else if (this.#missesEvents(connection, before)) {
         this.#host.refuse(connection, 'hidden-watches', hiddenWatchesDetail);
       } else this.#host.watchEvents.onAccessChanged(connection);
     }
+  }
+
+  /** Whether only the owner of a session can have a password that resumes it. */
+  get arePasswordsSecret(): boolean {
+    const { isPublic, isChanging, formerSecret } = this.#state.passwords.state;
+    return !isPublic && !(isChanging && formerSecret === null);
   }
 
   /**
@@ -75,24 +80,37 @@ export class RuleEnforcement {
    */
   onOpened(connection: ClientConnection): void {
     if (!this.#update(connection)) return;
-    if (this.#applied.of(connection.authIds)?.admitsSignIn(connection.openedMs) === true) return;
+    const rules = this.#applied.of(connection.authIds);
+    const needsHandshake = this.#hasLateSuperusers || this.arePasswordsSecret;
+    if (needsHandshake && rules?.admitsSignIn(connection.openedMs) === true) return;
+    this.refuse(connection);
+  }
+
+  /** Whether a connection is blocked, and no sign-in can change that. It never gets a session. */
+  isShutOut(connection: ClientConnection): boolean {
+    return connection.rules?.isBlocked === true && !this.#hasLateSuperusers;
+  }
+
+  /** Closes a blocked connection. */
+  refuse(connection: ClientConnection): void {
     this.#host.refuse(connection, 'blocked', detail);
   }
 
-  /** Whether a connection may have a new session. Closes a blocked one that cannot sign in. */
-  admitsNewSession(connection: ClientConnection): boolean {
-    if (connection.rules?.isBlocked !== true || this.#hasLateSuperusers) return true;
-    this.#host.refuse(connection, 'blocked', detail);
-    return false;
+  /** Ends the session whose password a connection that is shut out has shown. */
+  endSessionOf(connection: ClientConnection, session: Session): void {
+    const { observer } = this.#state.sessions;
+    observer?.onClient(session, connection);
+    observer?.onDisconnected(session, 'member', detail);
+    this.#host.closeSession(session, CloseXid.operator);
   }
 
   /** Ends the session that a blocked client has resumed, unless it signs in as a superuser. */
   onResumed(connection: ClientConnection): void {
     if (connection.rules?.isBlocked !== true) return;
-    if (!this.#hasLateSuperusers) return this.reject(connection);
-    // Timers run before the sockets are read. With two, a stall of this member costs no sign-in.
+    // After a stall of this member, due timers run before the sockets are read. The wait has two
+    // halves, so that a sign-in that has arrived during the stall is read between them.
     const afterHalf = (onTimer: () => void): void =>
-      void this.#timers.clock.startTimer(ruleLimits.signInMs / 2, { onTimer }, 0);
+      void this.#timers.clock.startTimer(signInMs / 2, { onTimer }, 0);
     afterHalf(() => afterHalf(() => this.#rejectIfIdle(connection)));
   }
 
@@ -109,10 +127,9 @@ export class RuleEnforcement {
    * Otherwise each attempt would extend the session, and keep its locks.
    */
   reject(connection: ClientConnection): void {
-    const { session, hasCreatedSession } = connection;
-    this.#host.refuse(connection, 'blocked', detail);
-    if (session === null) return;
-    this.#host.closeSession(session, hasCreatedSession ? CloseXid.refused : CloseXid.operator);
+    const { session } = connection;
+    this.refuse(connection);
+    if (session !== null) this.#host.closeSession(session, CloseXid.operator);
   }
 
   /** A connection that has sent something is rejected or admitted when that runs. */
@@ -161,6 +178,13 @@ function accessTo(path: Uint8Array, rules: ClientRules | null): 'read' | 'see' |
   if (rules === null || rules.mayRead(path, 0, path.length)) return 'read';
   return rules.maySee(path, 0, path.length) ? 'see' : 'none';
 }
+
+/**
+ * Time in which a superuser that resumes its session from a blocked address has to begin its
+ * sign-in, ms. Go's client signs in only after the answer to its handshake, so this has to cover a
+ * round trip between continents.
+ */
+const signInMs = 1000;
 
 const detail = 'a rule blocks the client: see meerkat rules';
 const hiddenWatchesDetail = 'a confine rule has changed, so it has to set its watches again';

@@ -33,7 +33,12 @@ import type { TouchedSessions } from '../connections/touched-sessions.ts';
 import { isSuperuser } from '../rules/rule-set.ts';
 import type { Session } from '../sessions/session.ts';
 import type { ReplicaState } from '../transactions/replica-state.ts';
-import { checkHandshake, readHandshake, writeHandshakeAnswer } from './handshake.ts';
+import {
+  checkHandshake,
+  type HandshakeOutcome,
+  readHandshake,
+  writeHandshakeAnswer,
+} from './handshake.ts';
 import type { ReplyWriter } from './reply-writer.ts';
 import type { RequestDispatcher } from './request-dispatcher.ts';
 import type { RuleEnforcement } from './rule-enforcement.ts';
@@ -131,7 +136,9 @@ export class SessionOpening {
     const outcome = checkHandshake(this.#state, request, this.#dispatcher.pipeline);
     if (outcome.kind === 'refused')
       return this.#host.refuse(connection, 'handshake', outcome.reason);
-    if (outcome.kind === 'new' && !this.#host.ruleEnforcement.admitsNewSession(connection)) return;
+    if (this.#host.ruleEnforcement.isShutOut(connection)) {
+      return this.#shutOut(connection, outcome, frame);
+    }
     if (!this.#host.admitSession(outcome.kind !== 'new')) {
       return this.#host.refuse(
         connection,
@@ -151,6 +158,28 @@ export class SessionOpening {
     else this.#answerExpired(connection);
   }
 
+  /**
+   * Ends the session that a blocked client names. The question to the leader follows the
+   * closeSession, so the client hears of the expiry when that is committed, and not before.
+   */
+  #shutOut(connection: ClientConnection, outcome: HandshakeOutcome, frame: Uint8Array): void {
+    const { ruleEnforcement } = this.#host;
+    if (outcome.kind === 'expired') return this.#answerExpired(connection);
+    const namesSession = outcome.kind === 'renewed' || outcome.kind === 'asked';
+    if (!namesSession || !ruleEnforcement.arePasswordsSecret) {
+      return ruleEnforcement.refuse(connection);
+    }
+    const { idHi, idLo } = outcome.kind === 'renewed' ? outcome.session : outcome;
+    const session = this.#state.sessions.get(idHi, idLo);
+    if (session?.closing === false) {
+      this.#host.onSessionEnding(idHi, idLo);
+      ruleEnforcement.endSessionOf(connection, session);
+      if (session.isLocal) return this.#answerExpired(connection);
+    }
+    connection.connectRequest = new Uint8Array(frame);
+    this.#revalidate(connection, idHi, idLo);
+  }
+
   /** @param session the one whose password the client has shown */
   #countReturn({ admissionMs }: ClientConnection, session: Session | undefined): void {
     if (session?.closing !== false) return;
@@ -162,7 +191,9 @@ export class SessionOpening {
   #answerExpired(connection: ClientConnection): void {
     const writer = this.#host.replies.outbox(connection);
     writeHandshakeAnswer(this.#state, writer, connection, null, this.#host.isReadOnly);
-    this.#host.close(connection);
+    const { ruleEnforcement } = this.#host;
+    if (ruleEnforcement.isShutOut(connection)) ruleEnforcement.refuse(connection);
+    else this.#host.close(connection);
   }
 
   #createSession(connection: ClientConnection): void {
@@ -230,6 +261,7 @@ export class SessionOpening {
     if (connection.phase !== ConnectionPhase.establishing || this.#askedEarly.has(connection))
       return;
     if (session === undefined || !session.committed || session.closing) return;
+    if (this.#host.ruleEnforcement.isShutOut(connection)) return;
     if (this.#hasMovedOn(session)) return this.#host.close(connection);
     this.#host.clock.refresh();
     this.#resume(connection, session);
@@ -244,6 +276,10 @@ export class SessionOpening {
     }
     connection.connectRequest = null;
     if (session !== null) {
+      // This member did not know the session yet, or a leader that runs ZooKeeper has answered
+      // ahead of the closeSession. The client tries again.
+      const { ruleEnforcement } = this.#host;
+      if (ruleEnforcement.isShutOut(connection)) return ruleEnforcement.refuse(connection);
       if (this.#hasMovedOn(session)) return this.#host.close(connection);
       this.#host.clock.refresh();
       this.#renew(connection, session);

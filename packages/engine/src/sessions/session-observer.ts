@@ -37,6 +37,8 @@ export interface ObservedClient {
   readonly address: string;
   readonly port: number;
   readonly authIds: readonly Id[];
+  /** True if the connection has created the session, and not resumed it. */
+  readonly hasCreatedSession?: boolean;
 }
 
 /**
@@ -47,7 +49,6 @@ export type ClosingSide = 'client' | 'member';
 
 /**
  * The cxid of a closeSession that no client has sent. ZooKeeper uses 0 for all of them. No client
- * library uses the other values, so they tell every member that the session has not expired.
- * `refused` is for a session that a block has ended on its first connection, at the sign-in.
+ * library uses the second value, so it tells every member that the session has not expired.
  */
-export const CloseXid = { expired: 0, operator: -64, refused: -66 } as const;
+export const CloseXid = { expired: 0, operator: -64 } as const;

@@ -15,7 +15,7 @@ export function memberQuestions(services: Services): (question: string) => Promi
       [...(await ownSessions(admin.main)).values()].filter(({ address }) => address !== null),
     costs: () => admin.main.ask('costRates'),
     ends: async () => [...(await sessions.ended()).values()],
-    clients: async (ids) => [...(await sessions.find(ids))],
+    clients: async (ids) => [...(await sessions.findFormer(ids))],
     uptimeMs: () => admin.main.ask('uptimeMs'),
     authors: (transactions) => authors.ownEvidence(transactions),
     history: async (seconds) => ({ ...samples.history(null, seconds), nowMs: Date.now() }),

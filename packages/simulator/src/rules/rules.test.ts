@@ -184,7 +184,9 @@ for (const blocked of [client, 'x509:CN=ann']) {
     holder.call(...ephemeral('/lock'));
     neighbour.call(...ephemeral('/other'));
     store(superuser, { kind: 'block', client: blocked });
-    assert.ok(open('ann', address, holder.session).isClosed && open('ann', address).isClosed);
+    const again = open('ann', address, holder.session);
+    assert.ok(again.isClosed && open('ann', address).isClosed);
+    assert.equal(again.session?.timeOut, 0);
     assert.equal(superuser.call(...exists('/lock')).err, noNode);
     neighbour.disconnect();
     assert.equal(open('bob', '10.0.0.2', neighbour.session).call(...exists('/other')).err, ok);

@@ -44,3 +44,11 @@ test('a start before the silence counts only if that member has seen the end', (
   const connected = { ...unaware, witnessId: '2', wasConnected: true };
   assert.equal(join(90_000, leader, connected).memberStartedAtMs, undefined);
 });
+
+test('a block at an earlier member is no reason for a later end', () => {
+  const closed = (atMs: number) =>
+    ({ disconnection: { atMs, by: 'member', reason: null } }) as const;
+  const blocked = { ...unaware, ...closed(1000), memberId: '1', blockedAs: 'ip:10.0.0.1' };
+  assert.equal(join(0, blocked, { ...unaware, ...closed(95_000) }).blockedAs, undefined);
+  assert.equal(join(0, unaware, blocked).blockedAs, 'ip:10.0.0.1');
+});

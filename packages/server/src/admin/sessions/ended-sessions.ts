@@ -57,7 +57,7 @@ export class EndedSessions {
     const byMember = Map.groupBy(forgotten, ({ memberId }) => memberId ?? ownId);
     const answers = Array.from(byMember, async ([memberId, own]) => {
       const ids = own.slice(-adminLimits.askedAuthorsMax).map(({ id }) => id);
-      if (memberId === ownId) return [...(await this.#directory.find(ids))];
+      if (memberId === ownId) return [...(await this.#directory.findFormer(ids))];
       const result = await this.#others.ask(Number(memberId), 'clients', ids);
       return typeof result === 'string' ? [] : result.answer;
     });
@@ -93,7 +93,6 @@ export function joinRecords(records: Records, starts: Starts, ownId: string): Se
   const sameMember = latest.filter(({ memberId }) => memberId === best.memberId);
   const { address, port, users } = [best, ...latest].find((end) => end.address !== null) ?? best;
   const operator = records.find((end) => end.operator !== null)?.operator ?? null;
-  const blockedAs = latest.find((end) => end.blockedAs !== undefined)?.blockedAs;
   const startedAtMs = starts.get(best.memberId) ?? -Infinity;
   const silentSinceMs = best.endedAtMs - (best.silentMs ?? best.timeoutMs);
   // A member that has seen the end, but no connection, has started after the last one.
@@ -111,7 +110,6 @@ export function joinRecords(records: Records, starts: Starts, ownId: string): Se
     port,
     users,
     operator,
-    ...(blockedAs !== undefined && { blockedAs }),
     ...(sameMember.some((end) => end.wasMemberAway) && { wasMemberAway: true }),
     ...(hasLostEvidence && { memberStartedAtMs: startedAtMs }),
   };

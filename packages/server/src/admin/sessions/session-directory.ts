@@ -29,14 +29,26 @@ export class SessionDirectory {
   }
 
   /** Returns the latest known clients of those of these sessions, open or ended, that have one. */
-  async find(ids: Iterable<string>): Promise<Map<string, Client>> {
+  find(ids: Iterable<string>): Promise<Map<string, Client>> {
+    return this.#find(ids, (id) => this.#wasOpenedHere(id));
+  }
+
+  /** Like `find`, for sessions that are known to have been here, whichever member opened them. */
+  findFormer(ids: Iterable<string>): Promise<Map<string, Client>> {
+    return this.#find(ids, () => true);
+  }
+
+  async #find(
+    ids: Iterable<string>,
+    mayBeInFile: (id: string) => boolean,
+  ): Promise<Map<string, Client>> {
     await this.#admin.main.ask('flushSessionEvents');
     const found = new Map<string, Client>();
     const missing = new Set<string>();
     for (const id of ids) {
       const client = this.#clients.get(id);
       if (client) found.set(id, client);
-      else if (client === undefined && this.#wasOpenedHere(id)) missing.add(id);
+      else if (client === undefined && mayBeInFile(id)) missing.add(id);
     }
     if (missing.size === 0) return found;
     const logged = await this.#file.find(missing);

@@ -68,7 +68,8 @@ export class SessionRecorder implements SessionObserver, TimerListener {
     const client = clientOf(this.#context.replica, connection);
     const { authIds } = connection;
     const blockedAs = this.#blockOf({ client, authIds });
-    this.#note(session, { client, authIds, blockedAs, disconnection: null });
+    const isBlockedAttempt = blockedAs !== null && connection.hasCreatedSession === true;
+    this.#note(session, { client, authIds, blockedAs, isBlockedAttempt, disconnection: null });
     const id = formatLong(session.idHi, session.idLo);
     this.#clients.set(session, { id, timeMs: this.#context.clock.wallMs(), ...client });
     this.#scheduleFlush();
@@ -99,6 +100,8 @@ export class SessionRecorder implements SessionObserver, TimerListener {
       this.#evidence.get(session) ?? noEvidence;
     const endedBy = this.#causeOf(session, xid);
     const memberId = this.#lastMemberId(session, client);
+    // A connection from before a move to another member explains nothing.
+    const hasMoved = learnerIdOf(session) !== null;
     const end: SessionEnd = {
       id: formatLong(session.idHi, session.idLo),
       ...client,
@@ -110,17 +113,15 @@ export class SessionRecorder implements SessionObserver, TimerListener {
       zxid: transaction === null ? null : `0x${transaction.zxid.toString(16)}`,
       operator: endedBy === 'operator' ? operator : null,
       wasConnected: replica.intake.connections.bySession(session) !== undefined,
-      // A connection from before a move to another member explains nothing.
-      disconnection: learnerIdOf(session) === null ? disconnection : null,
+      disconnection: hasMoved ? null : disconnection,
       ...(endedBy === 'timeout' ? this.#silenceOf(session) : { silentMs: null, stalledMs: null }),
       ...(endedBy === 'timeout' && this.#leaderViewOf(session, memberId)),
-      ...(endedBy !== 'client' && blockedAs !== null && { blockedAs }),
+      ...(endedBy !== 'client' && !hasMoved && blockedAs !== null && { blockedAs }),
       ...this.#ephemeralsOf(session),
     };
     for (const listener of this.#listeners) listener(end);
-    // The attempts of a blocked client count as refusals. As ends, they would displace all others.
-    if (xid === CloseXid.refused && end.ephemerals === 0) return;
     this.endedCounts[endedBy]++;
+    if (this.#mayBeBlockedAttempt(session, end)) return;
     this.#ended.push(end);
     this.#scheduleFlush();
   }
@@ -150,9 +151,19 @@ export class SessionRecorder implements SessionObserver, TimerListener {
     this.#evidence.set(session, { ...(this.#evidence.get(session) ?? noEvidence), ...facts });
   }
 
+  /**
+   * The attempts of a blocked client get no record, because they would displace all others. A
+   * member without evidence cannot tell them from a session that an operator has closed. So it
+   * leaves such an end to the members that know the client or the operator.
+   */
+  #mayBeBlockedAttempt(session: Session, { endedBy, ephemerals, operator }: SessionEnd): boolean {
+    if (endedBy !== 'operator' || ephemerals > 0 || operator !== null) return false;
+    return this.#evidence.get(session)?.isBlockedAttempt ?? true;
+  }
+
   /** node-zookeeper-client counts from 0, so its first request has the cxid of an expiry. */
   #causeOf(session: Session, xid: number): SessionEnd['endedBy'] {
-    if (xid === CloseXid.operator || xid === CloseXid.refused) return 'operator';
+    if (xid === CloseXid.operator) return 'operator';
     if (xid !== CloseXid.expired) return 'client';
     const { replica } = this.#context;
     if (this.#evidence.get(session)?.hasExpired === true) return 'timeout';
@@ -240,6 +251,8 @@ interface Evidence {
   readonly disconnection: Disconnection | null;
   /** The client of the rule that has blocked its last connection to this member. */
   readonly blockedAs: string | null;
+  /** Whether the connection that has created it was blocked from the start, or by its sign-in. */
+  readonly isBlockedAttempt: boolean;
   /** Whether this member has found it expired. */
   readonly hasExpired: boolean;
   readonly operator: string | null;
@@ -250,6 +263,7 @@ const noEvidence: Evidence = {
   authIds: [],
   disconnection: null,
   blockedAs: null,
+  isBlockedAttempt: false,
   hasExpired: false,
   operator: null,
 };
