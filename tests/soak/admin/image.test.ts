@@ -1,7 +1,14 @@
 import assert from 'node:assert/strict';
 import { spawn } from 'node:child_process';
 import { once } from 'node:events';
-import { cpSync, existsSync, mkdirSync, readFileSync, writeFileSync } from 'node:fs';
+import {
+  appendFileSync,
+  cpSync,
+  existsSync,
+  mkdirSync,
+  readFileSync,
+  writeFileSync,
+} from 'node:fs';
 import { dirname, join } from 'node:path';
 import type { TestContext } from 'node:test';
 import { runProgram, runProgramOk, track } from '../../support/child-processes.ts';
@@ -382,6 +389,9 @@ peerTest(
     assert.match((await zkCli('get /kept')).stdout, /^by-java$/m);
     assert.match((await zkCli('create -t 60000 /ttl')).stderr, /Created/);
     assert.match((await zkCli('set /kept x')).stderr, /Insufficient permission/);
+    appendFileSync(`${container.root}/conf/java.env`, '\nCLIENT_JVMFLAGS=-Djute.maxbuffer=1000');
+    assert.notEqual((await zkCli(`create /long ${'x'.repeat(2000)}`)).code, 0);
+    assert.equal((await zkCli('create /short x')).code, 0);
     const { code, stdout } = await container.exec('zkServer.sh', 'status');
     assert.deepEqual([code, stdout], [0, 'Mode: standalone\n']);
     assert.equal(await stop(), 0);
