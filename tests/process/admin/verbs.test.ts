@@ -3,6 +3,7 @@ import { spawn } from 'node:child_process';
 import { text } from 'node:stream/consumers';
 import { test } from 'node:test';
 import { connect } from '@meerkat/client';
+import { Mutex } from '@meerkat/client/recipes';
 import { formatZxid } from '@meerkat/protocol';
 import { startAdminServer } from '../../support/admin/admin-servers.ts';
 import { aclFor } from '../../support/admin/api-user.ts';
@@ -12,6 +13,7 @@ import { track } from '../../support/child-processes.ts';
 import { runMeerkat } from '../../support/meerkat.ts';
 import { temporaryDirectory } from '../../support/paths.ts';
 import { meerkatPath } from '../../support/shipped-command.ts';
+import { assertShows, outputOf } from '../../support/shown-output.ts';
 import { until } from '../../support/until.ts';
 
 const posix = { skip: process.platform === 'win32' };
@@ -62,6 +64,21 @@ test('on a member that is not adopted, the verbs need no address', posix, async 
       /\n\{"written".*"changed":true\}\n$/,
     );
     assert.equal(Buffer.from((await zk.getData('/config')).data ?? []).toString(), '{"a":1,"b":1}');
+  });
+
+  await t.test('locks and doctor print what the guide for monitoring shows', async () => {
+    const guide = 'guides/monitoring.md';
+    const acquire = (signal?: AbortSignal) => new Mutex(zk, '/orders/lock').acquire({ signal });
+    await using _lock = await acquire();
+    const stop = new AbortController();
+    const waiting = assert.rejects(acquire(stop.signal));
+    await until('a client waits', async () => (await zk.getChildren('/orders/lock')).length === 2);
+    for (const [index, line] of ['locks', 'locks /orders/lock'].entries()) {
+      assertShows(outputOf(guide, 'A lock is not released', index), (await run(line)).stdout);
+    }
+    stop.abort();
+    await waiting;
+    assertShows(outputOf(guide, 'The doctor'), (await run('doctor')).stdout);
   });
 
   await t.test('a rule changes once, and not in a dry run', async () => {

@@ -14,6 +14,7 @@ import { temporaryDirectory } from '../../support/paths.ts';
 import { freePort } from '../../support/ports.ts';
 import { ServerProcess } from '../../support/server-process.ts';
 import { meerkatPath } from '../../support/shipped-command.ts';
+import { assertShows, outputOf } from '../../support/shown-output.ts';
 
 const scripts = scriptsOf('guides/recovery.md');
 
@@ -61,6 +62,12 @@ class Reader {
     }
     return output;
   }
+}
+
+/** Compares an output with an example in a section of the guide, and returns that output. */
+function shown(output: string, heading: string, index = 0): string {
+  assertShows(outputOf('guides/recovery.md', heading, index), output);
+  return output;
 }
 
 /** Returns the first zxid in the line that has a text. */
@@ -134,22 +141,24 @@ test('the commands for the worst night bring back a subtree, a value, and the en
   }
   const billing = await app.dump('/billing');
   await zk.deleteTree('/billing');
-  await reader.runNext([first]);
+  shown(await reader.runNext([first]), 'Undo a deletion');
   assert.deepEqual(await app.dump('/billing'), billing);
-  const deletionZxid = zxidBeside('deleted /billing and', await reader.runNext([first]));
+  const deletions = shown(await reader.runNext([first]), 'Undo a deletion', 1);
+  const deletionZxid = zxidBeside('deleted /billing and', deletions);
 
   await zk.create('/app/config', '{"max":40,"log":"info"}', { parents: 'persistent' });
   await zk.setData('/app/config', '{"max":4000,"log":"info"}');
   await zk.setData('/app/config', '{"max":4000,"log":"debug"}');
   await untilLogged(first.dataDirectory, app.zxid);
-  await reader.runNext([first], zxidBeside('40 -> 4000', await reader.runNext([first])));
+  const changes = shown(await reader.runNext([first]), 'Undo a wrong value');
+  shown(await reader.runNext([first], zxidBeside('40 -> 4000', changes)), 'Undo a wrong value', 1);
   assert.equal((await zk.getData('/app/config')).text, '{"max":40,"log":"debug"}');
   assert.match(await reader.runNext([first]), /max: 4000 -> 40\nZXID .*the state at/s);
 
   await zk.setData('/billing/jobs/job-0000000000', 'changed');
   await zk.delete('/billing/jobs/job-0000000001');
   await untilLogged(first.dataDirectory, app.zxid);
-  await reader.runNext([first], deletionZxid);
+  shown(await reader.runNext([first], deletionZxid), 'Return a subtree to an earlier time');
   assert.deepEqual(await app.dump('/billing'), billing);
 
   for (const member of ensemble.members) {
@@ -167,7 +176,8 @@ test('the commands for the worst night bring back a subtree, a value, and the en
     member.wipe();
     rmSync(join(member.dataDirectory, 'backup.id'), { force: true });
   }
-  assert.match(await reader.runNext([first], store), /--as r100 --apply/);
+  const restored = shown(await reader.runNext([first], store), 'Go back to an earlier time');
+  assert.match(restored, /--as r100 --apply/);
   assert.match(await reader.runNext(ensemble.members.slice(1), store), /All 3 voters are ready/);
   await ensemble.start();
   await backup(['now', ensemble.member(2).configPath]);
