@@ -94,14 +94,6 @@ test('each alert has its own runbook', () => {
   assert.equal(new Set(runbooks).size, rules.length);
 });
 
-test('the index of docs/reference/commands.md has exactly the commands of the help', () => {
-  const [index = ''] = sourceOf('docs/reference/commands.md').split(/^## /m);
-  const help = sourceOf('tests/process/promises/records/help.txt');
-  const commands = help.match(/(?<=^# meerkat )\S+$/gm) ?? [];
-  assert.ok(commands.length > 20);
-  assert.deepEqual(index.match(/(?<=`)[\w-]+(?=`)/g)?.sort(), commands.sort());
-});
-
 test('only the upgrade notes name earlier releases of Meerkat', () => {
   const naming = pages().filter((page) => /(?<![\d.])0\.[1-8]\.0\b/.test(textOf(page)));
   assert.deepEqual(naming.map(repositoryPath), ['docs/reference/upgrading.md']);

@@ -1,5 +1,5 @@
 // `npm run generate`: generates the record codecs from the schema, the WebAssembly module,
-// docs/reference/errors.md, docs/reference/configuration.md, and the record of the help texts.
+// the record of the help texts, and the pages of docs/reference that say "Generated".
 import { writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { root } from '../shared/set-up.mjs';
@@ -20,3 +20,6 @@ const { helpRecord, renderHelpRecord } = await import(
   '../../tests/process/promises/surface/help-record.ts'
 );
 writeFileSync(join(root, helpRecord), await renderHelpRecord());
+
+const { renderReferencePages } = await import('./reference/pages.ts');
+for (const [path, text] of await renderReferencePages()) writeFileSync(join(root, path), text);

@@ -13,7 +13,7 @@ features:
     details: Set up, back up, monitor, maintain and recover an ensemble, with all commands.
     link: /docs/guides/tutorial
   - title: Reference
-    details: Commands, keys, messages and limits, the guarantees, the client library and the HTTP API.
+    details: Commands, keys, metrics, alerts and limits, the guarantees, the client library and the HTTP API.
     link: /docs/#reference
   - title: Internals
     details: Why it works, the corner cases, the formats, and how it is tested and measured.

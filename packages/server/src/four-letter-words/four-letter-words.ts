@@ -11,7 +11,8 @@ import { cons, crst, peerText, srst, srvr, stat } from './status-words.ts';
 import { dump, wchc, wchp, wchs } from './watch-words.ts';
 import type { Word, WordContext } from './word-context.ts';
 
-const wordsByName: Readonly<Record<string, Word>> = {
+/** All four-letter words. */
+export const wordsByName: Readonly<Record<string, Word>> = {
   conf,
   cons,
   crst,

@@ -5,7 +5,7 @@ export function isCounter(name: string): boolean {
 
 /** Returns the description of a metric. ZooKeeper describes its metrics by their names. */
 export function helpOf(name: string): string {
-  return descriptions[name] ?? name;
+  return metricDescriptions[name] ?? name;
 }
 
 const counters = new Set(
@@ -20,7 +20,8 @@ const counters = new Set(
   tls_handshake_exceeded unrecoverable_error_count unsuccessful_handshake watch_bytes`.split(/\s+/),
 );
 
-const descriptions: Readonly<Record<string, string>> = {
+/** The descriptions of the metrics that ZooKeeper does not have, by their names. */
+export const metricDescriptions: Readonly<Record<string, string>> = {
   meerkat_acls: 'Number of distinct ACLs.',
   meerkat_accepts_loss: '1 if acceptLossAutomatically is set; else absent.',
   meerkat_ack_stuck_seconds:
