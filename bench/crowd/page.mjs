@@ -19,33 +19,12 @@ import { configurationsOf, titleOf } from './tables.mjs';
 const headlines = [
   { title: '10,000', name: 'reads', figureOf: rateOf, labels: ['Reads per second', '每秒读请求'] },
   {
-    title: '10,000, TLS',
-    name: 'reads',
-    figureOf: rateOf,
-    labels: ['The same with TLS', '同上，启用 TLS'],
-  },
-  {
     title: '10,000',
-    name: 'large',
-    figureOf: secondsOf,
-    labels: ['Seconds until each has read a value of 500 KB', '全部读完一个 500 KB 的值所需的秒数'],
-  },
-  {
-    title: '10,000, TLS',
-    name: 'list',
+    name: 'leader',
     figureOf: secondsOf,
     labels: [
-      'Seconds until each has listed 1,000 children, with TLS',
-      '全部列出 1,000 个子节点所需的秒数，启用 TLS',
-    ],
-  },
-  {
-    title: '10,000',
-    name: 'follower',
-    figureOf: secondsOf,
-    labels: [
-      'Seconds until the clients of a stopped follower have moved',
-      '停止一个 follower 后，其客户端全部迁走所需的秒数',
+      'Seconds until all clients are served after `kill -9` of the leader',
+      '对 leader 执行 `kill -9` 后，全部客户端恢复服务所需的秒数',
     ],
   },
   {
@@ -53,21 +32,9 @@ const headlines = [
     name: 'restart',
     figureOf: secondsOf,
     labels: [
-      'Seconds until all are served after a restart of all members',
-      '所有成员重启后，全部恢复服务所需的秒数',
+      'Seconds until all clients are served after a restart of all members',
+      '所有成员重启后，全部客户端恢复服务所需的秒数',
     ],
-  },
-  {
-    title: '10,000',
-    name: 'leader',
-    figureOf: secondsOf,
-    labels: ['The same after `kill -9` of the leader', '同上，对 leader 执行 `kill -9` 之后'],
-  },
-  {
-    title: '10,000',
-    name: 'leader',
-    figureOf: ({ disconnects }) => disconnects,
-    labels: ['Clients of the other members that this disconnects', '其他成员上因此断开的客户端数'],
   },
 ];
 
