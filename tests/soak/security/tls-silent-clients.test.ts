@@ -48,7 +48,11 @@ peerTest(
     const server = await TlsServer.start(t);
     const silent = await openSilent(server, 200, await clientHello());
     await Promise.all(Array.from({ length: 20 }, () => server.admits()));
-    assert.equal(await server.metric('outstanding_tls_handshake'), 200);
+    // A socket on its way to a thread counts again only when that thread has read its hello.
+    await until(
+      'all are counted',
+      async () => (await server.metric('outstanding_tls_handshake')) === 200,
+    );
     for (const socket of silent) socket.destroy();
     await until(
       'the queue is empty',
