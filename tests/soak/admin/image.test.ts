@@ -389,9 +389,8 @@ peerTest(
     assert.match((await zkCli('get /kept')).stdout, /^by-java$/m);
     assert.match((await zkCli('create -t 60000 /ttl')).stderr, /Created/);
     assert.match((await zkCli('set /kept x')).stderr, /Insufficient permission/);
-    appendFileSync(`${container.root}/conf/java.env`, '\nCLIENT_JVMFLAGS=-Djute.maxbuffer=1000');
-    assert.notEqual((await zkCli(`create /long ${'x'.repeat(2000)}`)).code, 0);
-    assert.equal((await zkCli('create /short x')).code, 0);
+    appendFileSync(`${container.root}/conf/java.env`, '\nCLIENT_JVMFLAGS=-Djute.maxbuffer=many');
+    assert.match((await zkCli('get /kept')).stderr, /jute\.maxbuffer has no effect/);
     const { code, stdout } = await container.exec('zkServer.sh', 'status');
     assert.deepEqual([code, stdout], [0, 'Mode: standalone\n']);
     assert.equal(await stop(), 0);
