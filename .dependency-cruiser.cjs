@@ -184,6 +184,23 @@ module.exports = {
       to: { path: '^packages/engine/src/replication/trust/(?!(trust|heard-voters)[.]ts$)' },
     },
     {
+      name: 'few-fields-of-a-member',
+      comment: 'Only a member and its roles have the whole context: name your fields with Needs',
+      severity: 'error',
+      from: {
+        path: '^packages/engine/src/',
+        pathNot: '/(needs|member|member-status|join-attempts|leader|learner)[.]ts$',
+      },
+      to: { path: '^packages/engine/src/replication/state/member-context[.]ts$' },
+    },
+    {
+      name: 'features-are-extensions',
+      comment: 'Replication names a feature only in extensions/, and in the layout of a claim',
+      severity: 'error',
+      from: { path: '^packages/engine/src/replication/(?!extensions/|wire/additions[.])' },
+      to: { path: '^packages/engine/src/.*(password|replication/extensions/(?!extensions[.]ts))' },
+    },
+    {
       name: 'no-node-modules-of-the-platform',
       comment: 'protocol, api, engine and archive (but for log/ and node/) use no module of Node',
       severity: 'error',

@@ -3,9 +3,13 @@
 import { type RoleEndReason, silentLeaderOf } from '../base/role-end-reason.ts';
 import type { Candidate, CandidateState, ElectorOptions } from '../election/index.ts';
 import { proposalFor } from './missed-proposal.ts';
-import type { MemberContext } from './state/member-context.ts';
+import type { Needs } from './state/needs.ts';
 
-export function electorConfigOf({ ensemble, view }: MemberContext): ElectorOptions {
+type Context = Needs<
+  'view' | 'membership' | 'epochs' | 'lastZxid' | 'trust' | 'backoff' | 'voters' | 'extensions'
+>;
+
+export function electorConfigOf({ ensemble, view }: Context): ElectorOptions {
   const own = (view.member(ensemble.myId) ?? ensemble.removedSelf)?.addresses ?? [];
   const ownAddresses = own.map(({ host, electionPort }) => ({ host, port: electionPort }));
   const listenAddresses = own.map(({ host, electionPort }) => ({
@@ -19,7 +23,7 @@ export function electorConfigOf({ ensemble, view }: MemberContext): ElectorOptio
  * Whether a member takes no part in votes. An observer that becomes a voter by a proposed
  * configuration does take part.
  */
-export function isObserver({ view, ensemble, membership }: MemberContext): boolean {
+export function isObserver({ view, ensemble, membership }: Context): boolean {
   return membership.self?.type === 'observer' && !view.isVoter(ensemble.myId);
 }
 
@@ -28,10 +32,7 @@ export function isObserver({ view, ensemble, membership }: MemberContext): boole
  *
  * @param reason why its last role has ended; null before the first
  */
-export function candidateStateOf(
-  context: MemberContext,
-  reason: RoleEndReason | null,
-): CandidateState {
+export function candidateStateOf(context: Context, reason: RoleEndReason | null): CandidateState {
   const { epochs, lastZxid, trust, backoff } = context;
   const { history, reserve } = trust.candidacy(backoff.isActive);
   const ownZxid = backoff.neededZxid(epochs.historyEnd(lastZxid));
@@ -48,16 +49,12 @@ export function candidateStateOf(
  * Returns the claim for a vote. An observer adds its last transaction, which its vote does not
  * show, because it may be a former voter.
  */
-export function claimTextOf(
-  vote: Candidate,
-  context: MemberContext,
-  suspectsLeader = false,
-): string {
+export function claimTextOf(vote: Candidate, context: Context, suspectsLeader = false): string {
   const { trust, view, ensemble, lastZxid } = context;
   const observes = view.member(ensemble.myId)?.type === 'observer' && !view.isVoter(ensemble.myId);
   const fields = observes
     ? { lastZxid }
     : { proposed: proposalFor(vote, context), suspectsLeader: suspectsLeader || undefined };
-  const takesSecretPasswords = !context.config.publicSessionPasswords;
-  return JSON.stringify({ ...trust.storedClaim, ...fields, takesSecretPasswords });
+  for (const { inVote } of context.extensions) Object.assign(fields, inVote);
+  return JSON.stringify({ ...trust.storedClaim, ...fields });
 }

@@ -3,11 +3,16 @@
  * reason. A wait lasts from the first election until the member serves, however many attempts fail
  * in it.
  */
+
 import { assert } from '@meerkat/protocol';
 import { initialLineOf } from '../base/ensemble-config.ts';
 import type { LeaderWait } from '../base/leader-wait.ts';
 import type { Elector } from '../election/index.ts';
-import type { MemberContext } from './state/member-context.ts';
+import type { Needs } from './state/needs.ts';
+
+type Context = Needs<
+  'view' | 'membership' | 'epochs' | 'trust' | 'voters' | 'events' | 'startTimer'
+>;
 
 /** The parts of `Member` that describe its wait. */
 interface Waiter extends Pick<LeaderWait, 'phase' | 'leaderId'> {
@@ -26,12 +31,12 @@ interface Wait {
 }
 
 export class ElectionWait {
-  readonly #context: MemberContext;
+  readonly #context: Context;
   readonly #member: Waiter;
   /** Null while the member serves, and undefined before its first election. */
   #wait: Wait | null | undefined;
 
-  constructor(context: MemberContext, member: Waiter) {
+  constructor(context: Context, member: Waiter) {
     this.#context = context;
     this.#member = member;
   }

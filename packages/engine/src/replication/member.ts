@@ -25,6 +25,7 @@
  * round begins if they have changed. Then the vote is counted. A newer or proposed configuration
  * in a vote changes who the voters are, and so begins a round too.
  */
+
 import { assert, type Zxid } from '@meerkat/protocol';
 import type { LeaderWait } from '../base/leader-wait.ts';
 import { DiskError, type TimerListener } from '../base/ports.ts';
@@ -44,6 +45,7 @@ import { quorumVerifierOf } from '../quorum/quorum-verifier.ts';
 import type { RecoveryReport } from '../storage/index.ts';
 import { candidateStateOf, claimTextOf, electorConfigOf, isObserver } from './candidate.ts';
 import { ElectionWait } from './election-wait.ts';
+import { extensionsOf } from './extensions/extensions.ts';
 import { JoinAttempts } from './join-attempts.ts';
 import type { HandoverRefusal } from './leader/handover.ts';
 import { Leader } from './leader/leader.ts';
@@ -51,7 +53,6 @@ import { BoundedWait } from './liveness/bounded-wait.ts';
 import { memberTimers } from './liveness/member-services.ts';
 import { type MemberState, MemberStatus, type OpenState } from './member-status.ts';
 import { missedProposalIn } from './missed-proposal.ts';
-import { ReadOnlyMode } from './read-only-mode.ts';
 import { settleHistory } from './settle-history.ts';
 import {
   MemberContext,
@@ -63,7 +64,6 @@ import type { MembershipChange } from './state/membership.ts';
 
 export class Member extends MemberStatus implements RoleEvents, TimerListener {
   readonly context: MemberContext;
-  readonly #readOnlyMode: ReadOnlyMode;
   readonly #attempts: JoinAttempts;
   readonly #wait: ElectionWait;
   readonly #lastWrites = new BoundedWait();
@@ -79,7 +79,7 @@ export class Member extends MemberStatus implements RoleEvents, TimerListener {
   constructor(parts: MemberParts) {
     super();
     this.context = new MemberContext(parts, this);
-    this.#readOnlyMode = new ReadOnlyMode(this.context);
+    this.context.extensions.push(...extensionsOf(this.context));
     this.#attempts = new JoinAttempts(this.context);
     this.#wait = new ElectionWait(this.context, this);
     this.#elector = this.#newElector();
@@ -134,11 +134,11 @@ export class Member extends MemberStatus implements RoleEvents, TimerListener {
 
   /** Waits for the pending writes, so that none has an unknown outcome. No new ones are read. */
   #leaveWhenAnswered(): void {
-    const { intake, limits } = this.context;
-    const isPending = intake.isServing && intake.hasPendingWrites;
-    if (isPending && this.#lastWrites.continues(this.context, limits.stopWaitMsMax)) return;
+    const { context } = this;
+    const isPending = context.clients.hasPendingWrites;
+    if (isPending && this.#lastWrites.continues(context, context.limits.stopWaitMsMax)) return;
     this.#lastWrites.end();
-    if (intake.isServing) intake.replies.flush();
+    context.clients.sendReplies();
     if (this.leader === null) this.close();
     else this.leader.stop(() => this.close());
   }
@@ -219,7 +219,7 @@ export class Member extends MemberStatus implements RoleEvents, TimerListener {
 
   /** Serves, unless a failure of the disk has closed the member during the role's last step. */
   onServing(detail: ServingDetail): void {
-    this.context.state.passwords.markOutdated();
+    for (const extension of this.context.extensions) extension.onServing?.();
     if (this.#state.kind !== 'closed') this.#becomeServing(detail);
   }
 
@@ -227,7 +227,7 @@ export class Member extends MemberStatus implements RoleEvents, TimerListener {
   onRoleEnded(reason: RoleEndReason, nextLeader: number | null): void {
     if (this.#state.kind === 'closed') return;
     if (this.#onStopped !== null) return this.close();
-    const { storage, applier, trust, joinTimeout, backoff, hold, lease, clock, state, intake } =
+    const { storage, applier, trust, joinTimeout, backoff, lease, clock, state, clients } =
       this.context;
     const { running } = this;
     assert(running !== null, 'only a running role ends');
@@ -241,7 +241,7 @@ export class Member extends MemberStatus implements RoleEvents, TimerListener {
     const asksForSnapshot = reason.code === 'snapshotNeeded' && !hasAsked;
     this.#becomeSettling(nextLeader);
     // The replies of this turn may show the tree.
-    if (reason.code === 'snapshotNeeded' || reason.code === 'treeDifferent') intake.dropClients();
+    if (reason.code === 'snapshotNeeded' || reason.code === 'treeDifferent') clients.drop();
     if (from.kind === 'joining') joinTimeout.onAttemptFailed(elapsedMs);
     else {
       this.context.attempt(() => trust.forget());
@@ -258,8 +258,7 @@ export class Member extends MemberStatus implements RoleEvents, TimerListener {
     if (silentLeader !== null) this.#elector.links.disconnect(silentLeader);
     this.#reason = reason;
     this.#reportRole({ electionMs: 0, syncMs: 0, sync: 'none' });
-    this.context.duties.stop();
-    hold.begin();
+    clients.hold();
     if (asksForSnapshot) return this.#becomeJoiningAgain(from.leaderId, running.epoch);
     this.#settle(mustReload, () => {
       const pauseMs =
@@ -359,7 +358,7 @@ export class Member extends MemberStatus implements RoleEvents, TimerListener {
     });
     if (this.#state !== electing) return;
     if (mustReload) return this.#reload(nextLeader);
-    this.#readOnlyMode.startWaiting();
+    this.context.clients.readOnly.startWaiting();
     this.context.backoff.onLooking();
     const standing = this.#candidateState();
     // A configuration may have been proposed since the elector was created. A running election
@@ -375,7 +374,8 @@ export class Member extends MemberStatus implements RoleEvents, TimerListener {
     const { context } = this;
     assert(this.#state.kind === 'electing', 'a role follows an election');
     assert(context.isSettled, 'a role begins with a settled history');
-    this.#readOnlyMode.stop();
+    context.clients.readOnly.stop();
+    assert(!context.clients.isServing, 'no client is served between two roles');
     context.joinTimeout.onAttempt(vote);
     context.backoff.onElected(vote);
     const sinceMs = context.clock.monotonicMs();
@@ -406,9 +406,8 @@ export class Member extends MemberStatus implements RoleEvents, TimerListener {
     context.attempt(() => role.start());
   }
 
-  #becomeServing(detail: ServingDetail): void {
-    const { epoch, sync } = detail;
-    const { clock, epochs, trust, ensemble, duties, hold } = this.context;
+  #becomeServing({ epoch, sync, hasLease }: ServingDetail): void {
+    const { clock, epochs, trust, clients } = this.context;
     assert(this.#state.kind === 'joining', 'a role serves once, after it has joined');
     assert(epoch === epochs.currentEpoch, 'a member serves in its epoch', epoch);
     const { role, leaderId, sinceMs, electionMs } = this.#state;
@@ -420,17 +419,19 @@ export class Member extends MemberStatus implements RoleEvents, TimerListener {
     trust.forgetEarlierEpoch();
     this.context.attempt(() => this.#endWait());
     this.context.attempt(() => trust.onServing(role));
-    if (name !== 'leading' && ensemble.localSessionsEnabled) duties.startForLocalSessions();
     this.#reportRole({ electionMs, syncMs, sync });
-    hold.onServing(detail, name === 'observing' && this.#attempts.masterId !== null);
+    const isRelayed = name === 'observing' && this.#attempts.masterId !== null;
+    clients.resume(
+      epoch,
+      hasLease,
+      name === 'leading' ? 'self' : isRelayed ? 'follower' : 'leader',
+    );
   }
 
   #becomeClosed(): void {
     this.#state = { kind: 'closed', last: this.openState };
     this.#lastWrites.end();
-    this.context.lease.end();
-    this.context.hold.abandon('notServing');
-    this.#readOnlyMode.stop();
+    this.context.clients.close();
     this.#wait.stop();
     this.context.backoff.close();
     this.#elector.close();
@@ -442,7 +443,7 @@ export class Member extends MemberStatus implements RoleEvents, TimerListener {
     const other = election.otherConfigIn(sid, vote);
     const isNewer = other !== null && other.version > this.view.current.config.version;
     if (isNewer) this.#adopt(other, sid, vote);
-    this.context.passwordMembers.hearVote(sid, vote);
+    for (const extension of this.context.extensions) extension.hearVote?.(sid, vote);
     if (!election.isStopped && election.view.isVoter(sid)) {
       this.#hear(sid, () => this.#record(sid, vote, isNewer ? null : other));
       if (vote.state === PeerState.looking) this.#onVoterLooking(sid, vote);
@@ -477,7 +478,7 @@ export class Member extends MemberStatus implements RoleEvents, TimerListener {
     const isReweighed = trust.weights !== weights;
     if (isReweighed && voters.get(sid).isPresent) {
       if (this.role !== 'looking') trust.reportForeign(sid);
-      else if (trust.isContested) this.#readOnlyMode.stop();
+      else if (trust.isContested) this.context.clients.readOnly.stop();
     }
     if (isReweighed || JSON.stringify(this.#candidateState()) !== candidacy) this.#beginRound();
   }
@@ -536,7 +537,7 @@ export class Member extends MemberStatus implements RoleEvents, TimerListener {
   #reload(nextLeader: number | null): void {
     this.#becomeSettling(nextLeader);
     this.#elector.withdraw();
-    this.#readOnlyMode.stop();
+    this.context.clients.readOnly.stop();
     this.context.trust.forgetEarlierEpoch();
     this.#settle(true, () => this.#becomeElecting());
   }

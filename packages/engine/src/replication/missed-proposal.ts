@@ -3,14 +3,17 @@
  * who know of it then vote for that one, and may need a voter that has missed the proposal, and so
  * knows no such candidate. That voter takes the proposal as if its leader's packet had arrived.
  */
+
 import { type Candidate, type Notification, PeerState } from '../election/index.ts';
 import { formatQuorumConfig, isVoter, type QuorumConfig } from '../quorum/quorum-config.ts';
-import type { MemberContext } from './state/member-context.ts';
 import { readConfigText } from './state/membership.ts';
+import type { Needs } from './state/needs.ts';
 import { parseClaimFields } from './wire/history-claim.ts';
 
+type Context = Needs<'view' | 'membership' | 'epochs' | 'trust' | 'voters'>;
+
 /** Returns the proposed configuration for this member's vote, if only that has its candidate. */
-export function proposalFor({ leader }: Candidate, context: MemberContext): string | undefined {
+export function proposalFor({ leader }: Candidate, context: Context): string | undefined {
   const { trust, view, ensemble, voters } = context;
   const { current, lastSeen } = view;
   const isNew = view.isVoter(leader) && !isVoter(current.config, leader);
@@ -28,7 +31,7 @@ export function proposalFor({ leader }: Candidate, context: MemberContext): stri
 export function missedProposalIn(
   sid: number,
   vote: Notification,
-  { view, membership, epochs, trust }: MemberContext,
+  { view, membership, epochs, trust }: Context,
 ): QuorumConfig | null {
   if (vote.state !== PeerState.looking || view.isVoter(vote.leader)) return null;
   const text = parseClaimFields(vote.claimText).proposed;

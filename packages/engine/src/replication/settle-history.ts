@@ -1,4 +1,7 @@
-import type { MemberContext } from './state/member-context.ts';
+import type { Needs } from './state/needs.ts';
+
+type Context = Needs<'storage' | 'applier' | 'clients'> &
+  Needs<'applyProposals' | 'settleTree' | 'loadEpochs' | 'onHistoryReplaced'>;
 
 /**
  * Brings memory and disk to the same history after a role has ended: makes the files durable, or
@@ -6,15 +9,11 @@ import type { MemberContext } from './state/member-context.ts';
  * history [ZOOKEEPER-4712].
  *
  * Its proposals are part of it, but stay out of the tree until a leader confirms them
- * (`MemberContext.applyProposals`). So if the next leader lacks them, only the log is cut.
+ * (`applyProposals`). So if the next leader lacks them, only the log is cut.
  *
  * @param mustReload whether memory differs from the files by more than unapplied proposals
  */
-export function settleHistory(
-  context: MemberContext,
-  mustReload: boolean,
-  events: SettleEvents,
-): void {
+export function settleHistory(context: Context, mustReload: boolean, events: SettleEvents): void {
   const { storage } = context;
   const onDurable = (): void => {
     if (events.isClosed()) return;
@@ -46,8 +45,8 @@ export interface SettleEvents {
   onSettled(): void;
 }
 
-function reload(context: MemberContext): void {
-  context.hold.abandon('history');
+function reload(context: Context): void {
+  context.clients.closeHeld();
   context.storage.replacement.reload();
   // A leader's snapshot can become durable after the role has ended. In the older epoch of a lost
   // disk, this member would rank below older histories and could help to elect one of them.

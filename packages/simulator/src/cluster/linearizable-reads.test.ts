@@ -66,7 +66,8 @@ test('reads and writes of a connection keep their order', () => {
 test('the reads that arrive during a round share the next one', (t) => {
   const { cluster, near, open } = running();
   const clients = Array.from({ length: 20 }, () => open(near));
-  const { intake, peers } = near.replica?.member?.context ?? assert.fail('the member runs');
+  const { intake, member } = near.replica ?? assert.fail('the member runs');
+  const { peers } = member?.context ?? assert.fail('the replica is a member');
   const sent = t.mock.method(peers, 'send');
   cluster.fabric.setBlocked(cluster.leader.host, near.host, true);
   for (const client of clients) {

@@ -8,7 +8,7 @@ export const crowdMutants: readonly Mutant[] = [
     name: 'lease-ends-by-timer',
     fault: 'a member answers until the timer of its lease has run',
     detectedBy: { violation: 'no answer comes after the end of a lease' },
-    file: 'engine/replication/liveness/session-lease.ts',
+    file: 'engine/replication/clients/session-lease.ts',
     find: 'return this.#closeIfOverdue(connection, this.#context.clock.monotonicMs()) > 0;',
     replace: 'return true;',
     isOfCrowd,

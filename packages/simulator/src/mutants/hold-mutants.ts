@@ -7,7 +7,7 @@ export const holdMutants: readonly Mutant[] = [
     fault: 'a pending write is submitted again although it is in the history',
     detectedBy: { violation: "a session's writes happen once, in its order" },
     file: 'engine/replication/state/member-context.ts',
-    find: 'if (hold.route === null)',
+    find: 'if (clients.heldRoute === null)',
     replace: 'if (true)',
   },
   {
@@ -45,7 +45,7 @@ export const holdMutants: readonly Mutant[] = [
       test: 'the write of a connection is dropped after a move that only the old leader has seen',
     },
     file: 'engine/replication/leader/leader-broadcast.ts',
-    find: 'if (!hold.areMovesLogged || !mayLive)',
+    find: 'if (!clients.areMovesLogged || !mayLive)',
     replace: 'if (true)',
   },
   {
@@ -75,7 +75,7 @@ export const holdMutants: readonly Mutant[] = [
       script: 'held-sessions.test.ts',
       test: 'a hold ends with the lease, although voters that were looking seem to be a quorum',
     },
-    file: 'engine/replication/state/election-hold.ts',
+    file: 'engine/replication/clients/election-hold.ts',
     find: 'lease.serveUntilMs(connection)',
     replace: 'this.#sinceMs + connection.sessionTimeoutMs / 3',
   },

@@ -23,7 +23,7 @@ export const javaMutants: readonly Mutant[] = [
     fault: 'a learner passes a sync to a Java leader without a write before it',
     detectedBy: { violation: 'a quorum confirms every sync' },
     file: 'engine/replication/learner/forwarded-writes.ts',
-    find: 'this.doesMasterConfirmSyncs || this.#isQuorumAsked',
+    find: 'this.#link.runsMeerkat || this.#isQuorumAsked',
     replace: 'true',
   },
   {

@@ -33,7 +33,7 @@ export const keeperMutants: readonly Mutant[] = [
       script: 'keeper-writes.test.ts',
       test: 'the writes are announced while every voter can lead with them, also if one is down',
     },
-    file: 'engine/replication/state/keeper-members.ts',
+    file: 'engine/replication/extensions/keeper-members.ts',
     find: 'view.voters.every(',
     replace: 'view.voters.some(',
   },

@@ -8,7 +8,7 @@ export const slowMutants: readonly Mutant[] = [
     name: 'lease-ignored',
     fault: 'a member answers its clients although no leader confirms their sessions',
     detectedBy: { violation: 'a client is disconnected before its session expires' },
-    file: 'engine/replication/liveness/session-lease.ts',
+    file: 'engine/replication/clients/session-lease.ts',
     find: 'if (leftMs > 0) return leftMs;',
     replace: 'return Math.max(leftMs, 1);',
     isOfLiveness,

@@ -2,7 +2,9 @@ import type { Zxid } from '@meerkat/protocol';
 import { WaitingTime } from '../../base/waiting-time.ts';
 import { type LearnerHandler, LearnerStage } from '../learner-master/learner-handler.ts';
 import { Timeline } from '../liveness/timeline.ts';
-import type { MemberContext } from '../state/member-context.ts';
+import type { Needs } from '../state/needs.ts';
+
+type Context = Needs<'recent' | 'durableZxid'>;
 
 /**
  * Measures how long a leader waits for acknowledgements and for the answers to its PINGs. A
@@ -13,11 +15,11 @@ export class AcknowledgementTimes {
   readonly quorum: WaitingTime = new WaitingTime();
   /** From a proposal until it is durable in the leader's own log. */
   readonly own: WaitingTime = new WaitingTime();
-  readonly #context: MemberContext;
+  readonly #context: Context;
   readonly #proposals: Timeline;
   readonly #pings: Timeline;
 
-  constructor(context: MemberContext) {
+  constructor(context: Context) {
     this.#context = context;
     this.#proposals = new Timeline(2 * context.timeouts.learnerMs);
     this.#pings = new Timeline(2 * context.timeouts.learnerMs);

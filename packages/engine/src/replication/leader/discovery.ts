@@ -1,16 +1,20 @@
 /** The conclusions of a new leader from a learner's FOLLOWERINFO and ACKEPOCH. */
+
 import { epochOf } from '@meerkat/protocol';
 import { epochsAheadDoublingsMax } from '../../base/limits.ts';
 import { isVoter } from '../../quorum/quorum-config.ts';
 import type { QuorumView } from '../../quorum/quorum-view.ts';
 import type { LearnerHandler } from '../learner-master/learner-handler.ts';
-import type { MemberContext } from '../state/member-context.ts';
+import type { Needs } from '../state/needs.ts';
 
 /**
  * Whether a learner takes part in the agreement on the epoch. An observer does if it votes by a
  * configuration that may already be in force elsewhere, or by a stored list.
  */
-export function mayVote({ sid, type }: LearnerHandler, { view, trust }: MemberContext): boolean {
+export function mayVote(
+  { sid, type }: LearnerHandler,
+  { view, trust }: Needs<'view' | 'trust'>,
+): boolean {
   const { current, lastSeen } = view;
   if (type === 'participant') return view.isVoter(sid);
   if (view.member(sid) !== null && trust.isFormerVoter(sid)) return true;
@@ -56,7 +60,7 @@ export function isFirstAcceptance(
 export function hasLaterEpoch(
   link: LearnerHandler,
   epoch: number,
-  context: MemberContext,
+  context: Needs<'view' | 'trust'>,
 ): boolean {
   const ahead = link.acceptedEpoch - epoch;
   const aheadMax = context.ensemble.limits.epochsAheadMax * 2 ** epochsAheadDoublingsMax;

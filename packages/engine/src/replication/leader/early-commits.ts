@@ -27,15 +27,18 @@
  * A leader that stops or hands over commits no more, so it sends no history to a follower of rule
  * 4. Only a follower that announces the capability gets offers: its own key decides that.
  */
+
 import { assert, asZxid, type Zxid } from '@meerkat/protocol';
 import type { LearnerHandler } from '../learner-master/learner-handler.ts';
-import type { MemberContext } from '../state/member-context.ts';
+import type { Needs } from '../state/needs.ts';
 import { PacketType } from '../wire/packet-types.ts';
 import { writeBarePacket } from '../wire/quorum-packet.ts';
 import { agreedZxid } from './commit-rule.ts';
 
+type Context = Needs<'durableZxid' | 'view' | 'state' | 'storage' | 'trust'>;
+
 export class EarlyCommits {
-  readonly #context: MemberContext;
+  readonly #context: Context;
   /** The last offer to each voter. It outlives the link, until the voter joins again. */
   readonly #offers = new Map<number, Zxid>();
   /** The last proposal that `offer` has considered. */
@@ -43,7 +46,7 @@ export class EarlyCommits {
   /** The newest offer to any voter; 0 before the first. */
   newestZxid: Zxid = asZxid(0);
 
-  constructor(context: MemberContext) {
+  constructor(context: Context) {
     this.#context = context;
   }
 

@@ -3,19 +3,20 @@
  * purpose. They would drop those that still wait for the disk (`java-logs.ts`). A Meerkat follower
  * completes its log by itself.
  */
+
 import { formatZxid, type Zxid } from '@meerkat/protocol';
 import type { LearnerHandler } from '../learner-master/learner-handler.ts';
 import type { LearnerMaster } from '../learner-master/learner-master.ts';
 import { BoundedWait } from '../liveness/bounded-wait.ts';
-import type { MemberContext } from '../state/member-context.ts';
+import type { Needs } from '../state/needs.ts';
 
 export class FollowerWait {
-  readonly #context: MemberContext;
+  readonly #context: Needs<never>;
   readonly #master: LearnerMaster;
   /** While it is not idle, `mustWait` has to be asked at the end of each turn. */
   readonly wait: BoundedWait = new BoundedWait();
 
-  constructor(context: MemberContext, master: LearnerMaster) {
+  constructor(context: Needs<never>, master: LearnerMaster) {
     this.#context = context;
     this.#master = master;
   }

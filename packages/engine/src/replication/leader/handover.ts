@@ -4,12 +4,15 @@
  * learners, who then join it as after a reconfiguration. The successor checks the histories of its
  * quorum like any leader, so a wrong choice only causes an election.
  */
+
 import { assert } from '@meerkat/protocol';
 import { type Notification, PeerState } from '../../election/index.ts';
 import { type LearnerHandler, LearnerStage } from '../learner-master/learner-handler.ts';
 import type { LearnerMaster } from '../learner-master/learner-master.ts';
 import { BoundedWait } from '../liveness/bounded-wait.ts';
-import type { MemberContext } from '../state/member-context.ts';
+import type { Needs } from '../state/needs.ts';
+
+type Context = Needs<'view' | 'recent' | 'epochs'>;
 
 /** Why a member cannot hand its leadership over. */
 export type HandoverRefusal =
@@ -27,7 +30,7 @@ export type HandoverRefusal =
 export class Handover {
   /** The member that the learners were told; null before. */
   successor: number | null = null;
-  readonly #context: MemberContext;
+  readonly #context: Context;
   readonly #master: LearnerMaster;
   readonly #wanted: number | null;
   readonly #isStaying: boolean;
@@ -38,12 +41,7 @@ export class Handover {
    * @param wanted null for the follower that has all proposals first
    * @param isStaying whether this member will follow, or stops
    */
-  constructor(
-    context: MemberContext,
-    master: LearnerMaster,
-    wanted: number | null,
-    isStaying: boolean,
-  ) {
+  constructor(context: Context, master: LearnerMaster, wanted: number | null, isStaying: boolean) {
     this.#context = context;
     this.#master = master;
     this.#wanted = wanted;

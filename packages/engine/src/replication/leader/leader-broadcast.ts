@@ -33,7 +33,7 @@ import { moveXid } from '../../sessions/session.ts';
 import { int32At, typeIn } from '../../transactions/transaction-bytes.ts';
 import { type LearnerHandler, LearnerStage } from '../learner-master/learner-handler.ts';
 import type { LearnerMaster } from '../learner-master/learner-master.ts';
-import type { MemberContext } from '../state/member-context.ts';
+import type { Needs } from '../state/needs.ts';
 import { writeCommitAndActivate, writeInform } from '../wire/broadcast-packets.ts';
 import { PacketType } from '../wire/packet-types.ts';
 import { writeBarePacket } from '../wire/quorum-packet.ts';
@@ -44,9 +44,12 @@ import { LeaderMembership } from './leader-membership.ts';
 import { LearnerRequests } from './learner-requests.ts';
 import { QuorumRounds } from './quorum-rounds.ts';
 
+type Context = Needs<'recent' | 'storage' | 'durableZxid' | 'epochs' | 'state' | 'applier'> &
+  Needs<'view' | 'membership' | 'trust' | 'member' | 'clients' | 'counters'>;
+
 export class LeaderBroadcast implements ProposalListener {
   readonly earlyCommits: EarlyCommits;
-  readonly #context: MemberContext;
+  readonly #context: Context;
   readonly #master: LearnerMaster;
   readonly #membership: LeaderMembership;
   readonly #followers: FollowerWait;
@@ -70,7 +73,7 @@ export class LeaderBroadcast implements ProposalListener {
     max: -1,
   };
 
-  constructor(context: MemberContext, master: LearnerMaster, followers: FollowerWait) {
+  constructor(context: Context, master: LearnerMaster, followers: FollowerWait) {
     this.#master = master;
     this.#followers = followers;
     this.#context = context;
@@ -107,7 +110,7 @@ export class LeaderBroadcast implements ProposalListener {
    * @param synced the voters that have it
    */
   begin(epoch: number, synced: ReadonlySet<number>): void {
-    const { state, storage, applier, intake, duties, ensemble, recent } = this.#context;
+    const { state, storage, applier, clients, ensemble, recent } = this.#context;
     assert(recent.outstandingCount === 0, 'a new leader has no outstanding proposals');
     assert(this.#pipeline === null, 'a leader begins to serve once', epoch);
     const log = storage.log;
@@ -120,12 +123,9 @@ export class LeaderBroadcast implements ProposalListener {
     const acked = new Map([...synced].map((sid) => [sid, epochZxid]));
     const leader = this.#membership.activate(acked, epochZxid);
     this.#hasResigned = leader !== ensemble.myId || this.#membership.hasMoved;
-    state.outstanding.clear();
-    this.#pipeline = new WritePipeline(state, log, applier, intake, this);
+    this.#pipeline = new WritePipeline(state, log, applier, clients.replies, this);
     this.#requests = new LearnerRequests(this.#context, this.#pipeline, this.#rounds, this);
-    intake.usePipeline(this.#pipeline);
-    intake.isServing = ensemble.leaderServes;
-    duties.start();
+    clients.lead(this.#pipeline);
   }
 
   /** Lets a learner serve (UPTODATE). It gets all later commits. */
@@ -169,11 +169,11 @@ export class LeaderBroadcast implements ProposalListener {
    * Meerkat can read.
    */
   logMove(sessionHi: number, sessionLo: number): void {
-    const { hold, state, ensemble, clock } = this.#context;
+    const { clients, state, ensemble, clock } = this.#context;
     const session = state.sessions.get(sessionHi, sessionLo);
     // A local session of a learner can be upgraded before the answer.
     const mayLive = session === undefined ? ensemble.localSessionsEnabled : !session.closing;
-    if (!hold.areMovesLogged || !mayLive) return;
+    if (!clients.areMovesLogged || !mayLive) return;
     const request = { ...newWriteRequest(), sessionHi, sessionLo, xid: moveXid };
     this.#pipeline?.prepare(request, new JuteReader(), clock.wallMs(), ErrorCode.sessionMoved);
   }
@@ -222,7 +222,7 @@ export class LeaderBroadcast implements ProposalListener {
     let count = 0;
     let bytes = 0;
     if (agreed < recent.zxidOf(recent.committedEnd)) return;
-    this.#context.intake.beginCommit();
+    this.#context.clients.beginCommit();
     while (recent.outstandingCount > 0 && !this.#hasResigned) {
       const number = recent.committedEnd;
       const zxid = recent.zxidOf(number);
@@ -292,9 +292,9 @@ export class LeaderBroadcast implements ProposalListener {
   /** Answers the syncs whose round is confirmed by now. */
   onRoundAnswered(): void {
     if (!this.#rounds.isAwaited || this.#hasResigned) return;
-    const { ensemble, view, state, intake } = this.#context;
+    const { ensemble, view, state, clients } = this.#context;
     if (!this.#rounds.countAnswers(ensemble.myId, this.#master.learners, view)) return;
-    intake.beginCommit();
+    clients.beginCommit();
     this.#pipeline?.onRoundConfirmed(this.#rounds.confirmed);
     this.#requests?.onCommitted(state.lastProcessedZxid);
     const { confirmed } = this.#rounds;
@@ -340,7 +340,7 @@ export class LeaderBroadcast implements ProposalListener {
     if (this.#master.learners.some(isInformed) && zxid !== this.#membership.zxid) {
       writeInform(this.#master.buffers.toObservers, block, start, end, zxid, null);
     }
-    this.#context.countAge(this.#context.counters.propagationLatency, block, start);
+    this.#context.clients.countAge(this.#context.counters.propagationLatency, block, start);
     recent.commitNext();
     this.#pipeline.commitOne(block, start, end);
     if (typeIn(block, start) === OpCode.closeSession) {

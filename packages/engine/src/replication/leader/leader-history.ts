@@ -2,22 +2,25 @@
  * The identity of a leader's history: chooses the id, records which voters have joined, and makes
  * the id final when a quorum has stored it.
  */
+
 import { assert } from '@meerkat/protocol';
 import type { QuorumView } from '../../quorum/quorum-view.ts';
 import { voterListOf } from '../../quorum/voter-list.ts';
 import type { HistoryIdentity } from '../../storage/files/history-id.ts';
 import { type LearnerHandler, LearnerStage } from '../learner-master/learner-handler.ts';
 import type { LearnerMaster } from '../learner-master/learner-master.ts';
-import type { MemberContext } from '../state/member-context.ts';
+import type { Needs } from '../state/needs.ts';
 import type { NewEpoch } from '../trust/trust.ts';
 
+type Context = Needs<'trust' | 'view' | 'epochs' | 'storage'>;
+
 export class LeaderHistory {
-  readonly #context: MemberContext;
+  readonly #context: Context;
   readonly #master: LearnerMaster;
   /** The configurations by which the voters were last recorded. */
   #view: QuorumView | null = null;
 
-  constructor(context: MemberContext, master: LearnerMaster) {
+  constructor(context: Context, master: LearnerMaster) {
     this.#context = context;
     this.#master = master;
   }

@@ -3,6 +3,7 @@
  * runs at a time. The new configuration counts for quorums from its proposal, and is in force from
  * its commit.
  */
+
 import { assert, ErrorCode, type ReconfigRequest, utf8Bytes, type Zxid } from '@meerkat/protocol';
 import { electionMessageLimits } from '../../base/limits.ts';
 import { formatQuorumConfig, type QuorumConfig } from '../../quorum/quorum-config.ts';
@@ -15,21 +16,18 @@ import {
   reconfigured,
   withVersion,
 } from '../../quorum/reconfigure.ts';
-import type { MemberContext, RoleEvents } from '../state/member-context.ts';
+import type { Needs } from '../state/needs.ts';
 
-/** The parts of `MemberContext` that reconfigurations use. */
-type MembershipContext = Pick<MemberContext, 'ensemble' | 'membership' | 'view' | 'notice'> & {
-  readonly member: Pick<RoleEvents, 'onMembersChanged'>;
-};
+type Context = Needs<'membership' | 'view' | 'member'>;
 
 export class LeaderMembership {
-  readonly #context: MembershipContext;
+  readonly #context: Context;
   /** The configuration of the reconfiguration that is being prepared. */
   #candidate: QuorumConfig | null = null;
   #zxid: Zxid | null = null;
   #hasMoved = false;
 
-  constructor(context: MembershipContext) {
+  constructor(context: Context) {
     this.#context = context;
   }
 

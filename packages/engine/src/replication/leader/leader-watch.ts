@@ -1,4 +1,5 @@
 /** Applies the deadlines of `liveness/` to a leader: to its learners, its quorum and its disk. */
+
 import { assert } from '@meerkat/protocol';
 import type { LeaderEndReason } from '../../base/role-end-reason.ts';
 import { type LearnerHandler, LearnerStage } from '../learner-master/learner-handler.ts';
@@ -6,7 +7,11 @@ import type { LearnerMaster } from '../learner-master/learner-master.ts';
 import { type Deadline, earliest, quorumDeadline } from '../liveness/deadlines.ts';
 import { DiskWait } from '../liveness/disk-wait.ts';
 import { Timeline } from '../liveness/timeline.ts';
-import type { MemberContext } from '../state/member-context.ts';
+import type { Needs } from '../state/needs.ts';
+
+type Context = Needs<
+  'view' | 'trust' | 'storage' | 'joinTimeout' | 'voters' | 'lease' | 'diskDeadline'
+>;
 
 /** The leader that is watched. */
 export interface WatchedLeader {
@@ -21,7 +26,7 @@ export interface WatchedLeader {
 
 export class LeaderWatch {
   readonly diskWait: DiskWait;
-  readonly #context: MemberContext;
+  readonly #context: Context;
   readonly #master: LearnerMaster;
   readonly #leader: WatchedLeader;
   readonly #commits: Timeline;
@@ -36,7 +41,7 @@ export class LeaderWatch {
   /** Since when too few followers are connected; null while enough are. */
   #disconnectedMs: number | null = null;
 
-  constructor(context: MemberContext, master: LearnerMaster, leader: WatchedLeader) {
+  constructor(context: Context, master: LearnerMaster, leader: WatchedLeader) {
     this.#context = context;
     this.#master = master;
     this.#leader = leader;

@@ -18,7 +18,7 @@
  *  any                                          ended        it fails, or its member closes
  * ```
  */
-import { assert, asZxid, JuteWriter, makeZxid, type Zxid } from '@meerkat/protocol';
+import { assert, asZxid, makeZxid, type Zxid } from '@meerkat/protocol';
 import type { TimerListener } from '../../base/ports.ts';
 import type { LeaderEndReason, ListenFailure } from '../../base/role-end-reason.ts';
 import type { Candidate, Notification } from '../../election/index.ts';
@@ -28,7 +28,6 @@ import {
   type RequestHandler,
 } from '../learner-master/learner-handler.ts';
 import { LearnerMaster, type LearnerMasterRole } from '../learner-master/learner-master.ts';
-import { learnerRefusal } from '../learner-master/learner-refusal.ts';
 import type { MemberContext } from '../state/member-context.ts';
 import { isAhead, type RunningEpoch } from '../trust/trust.ts';
 import { AcknowledgementTimes } from './acknowledgement-times.ts';
@@ -42,7 +41,6 @@ import { LeaderHistory } from './leader-history.ts';
 import { LeaderWatch, type WatchedLeader } from './leader-watch.ts';
 import { LearnerAdmission } from './learner-admission.ts';
 import { LeaseGrants } from './lease-grants.ts';
-import { PasswordChoice } from './password-choice.ts';
 
 type LeaderState =
   | { readonly kind: 'epoch' | 'promise' | 'sync' | 'broadcast' | 'resigning' | 'ended' }
@@ -64,7 +62,6 @@ export class Leader implements LearnerMasterRole, TimerListener, RunningEpoch, W
   readonly broadcast: LeaderBroadcast;
   readonly #leases: LeaseGrants;
   readonly #history: LeaderHistory;
-  readonly #passwords: PasswordChoice;
   readonly #admission: LearnerAdmission;
   readonly #laterEpochs: LaterEpochReports;
   readonly #followers: FollowerWait;
@@ -88,17 +85,11 @@ export class Leader implements LearnerMasterRole, TimerListener, RunningEpoch, W
     this.#own = { epoch: epochs.currentEpoch, zxid: epochs.historyEnd(lastZxid) };
     this.#electedMs = clock.monotonicMs();
     this.#agreement = new EpochAgreement(ensemble.myId, (sids) => trust.admit(sids));
-    this.#master = new LearnerMaster(context, this, {
-      toFollowers: new JuteWriter(64 * 1024),
-      toObservers: new JuteWriter(1024),
-      unsentBytesMax: ensemble.limits.learnerBytesMax,
-      catchUpBytesMax: context.limits.catchUpBytesMax,
-    });
+    this.#master = new LearnerMaster(context, this, null);
     this.ackTimes = new AcknowledgementTimes(context);
     this.#followers = new FollowerWait(context, this.#master);
     this.broadcast = new LeaderBroadcast(context, this.#master, this.#followers);
     this.#history = new LeaderHistory(context, this.#master);
-    this.#passwords = new PasswordChoice(context, this.#master);
     this.#admission = new LearnerAdmission(context, this.#master, this.#history, this);
     this.#watch = new LeaderWatch(context, this.#master, this);
     this.#leases = new LeaseGrants(context, this.#master, this.broadcast);
@@ -131,8 +122,8 @@ export class Leader implements LearnerMasterRole, TimerListener, RunningEpoch, W
 
   /** Listens for learners and starts to agree on an epoch. */
   start(): void {
-    const { ensemble, clock, runningClock, timeouts, epochs, hold } = this.#context;
-    hold.areMovesLogged = hold.limitMs > 0;
+    const { ensemble, clock, runningClock, timeouts, epochs, clients } = this.#context;
+    clients.areMovesLogged = ensemble.electionHoldMs > 0;
     this.#master.acceptor.listen(null);
     this.#timer = clock.startTimer(timeouts.pingMs, this, 0);
     this.#watch.beginStep();
@@ -147,9 +138,8 @@ export class Leader implements LearnerMasterRole, TimerListener, RunningEpoch, W
    * `close`.
    */
   stop(onFinished: () => void): void {
-    const { hold } = this.#context;
     if (!this.isEstablished) return onFinished();
-    if (!this.#isActive || hold.limitMs <= 0)
+    if (!this.#isActive || this.#context.ensemble.electionHoldMs <= 0)
       return this.#becomeFinishing(this.#handover, onFinished);
     this.broadcast.ping();
     this.#becomeFinishing(new Handover(this.#context, this.#master, null, false), onFinished);
@@ -257,11 +247,10 @@ export class Leader implements LearnerMasterRole, TimerListener, RunningEpoch, W
 
   /** See `LearnerHandlerEvents`. */
   onHello(link: LearnerHandler): string | null {
-    const rival = this.#master.activeRivalOf(link);
     const { trust, voters } = this.#context;
     const isVoter = mayVote(link, this.#context);
     const setsEpoch = isVoter && this.#state.kind === 'epoch';
-    const refusal = learnerRefusal(this.#context, link, rival, setsEpoch);
+    const refusal = this.#master.refusalOf(link, setsEpoch);
     if (refusal !== null) return refusal;
     voters.hearLearner(link.sid, link.addition ?? 'unknown');
     const foreign = trust.refusalOf(link.claim, !this.isDiscovering);
@@ -314,10 +303,6 @@ export class Leader implements LearnerMasterRole, TimerListener, RunningEpoch, W
     return this.broadcast.settleOffers(link, this.#isActive);
   }
 
-  awaitsPasswords(link: LearnerHandler): boolean {
-    return this.#passwords.holdsBack(link);
-  }
-
   onEpochConfirmed(): void {
     this.#synchroniseWhenAccepted();
   }
@@ -351,8 +336,7 @@ export class Leader implements LearnerMasterRole, TimerListener, RunningEpoch, W
       this.#leases.countPings();
       this.broadcast.ping();
     }
-    if (this.#isActive) this.#passwords.advance();
-    this.#master.resumeWaiting();
+    this.#master.onTick(this.#isActive);
     const follower = preference.choose(this.learners, clock.monotonicMs());
     if (follower !== null && !this.handOver(follower, { code: 'followerPreferred', follower })) {
       preference.onHandover(follower, clock.monotonicMs());
@@ -453,7 +437,7 @@ export class Leader implements LearnerMasterRole, TimerListener, RunningEpoch, W
       // A configuration that a quorum runs must win over one that no quorum runs [ZOOKEEPER-1783].
       membership.propose({ ...membership.current, version: this.epochZxid });
     }
-    this.#passwords.update();
+    for (const extension of this.#master.extensions) extension.onEpochAccepted?.();
     // This member's own history is durable: it was recovered from disk, or its log was flushed
     // before the election.
     this.#context.enterEpoch(this.epoch, this.#history.choose(this.#agreement));
@@ -468,7 +452,7 @@ export class Leader implements LearnerMasterRole, TimerListener, RunningEpoch, W
     const { applier, state, epochs, clock } = this.#context;
     assert(this.#state.kind === 'sync', 'a leader serves after the synchronisation');
     assert(epochs.currentEpoch === this.epoch, 'a leader has entered its epoch', this.epoch);
-    this.#passwords.onServing();
+    for (const extension of this.#master.extensions) extension.onEstablished?.();
     this.#state = { kind: 'broadcast' };
     // A quorum has this history, so no committed transaction is missing in the tree.
     applier.compareDigestsFrom(state.lastProcessedZxid + 1);
@@ -489,11 +473,11 @@ export class Leader implements LearnerMasterRole, TimerListener, RunningEpoch, W
    * Java waits for the next tick.
    */
   #becomeResigning(): void {
-    const { clock, hold } = this.#context;
+    const { clock, ensemble, clients } = this.#context;
     assert(this.#state.kind === 'broadcast', 'a leader resigns while it commits');
     this.#state = { kind: 'resigning' };
     // Later proposals would reach no follower, and this member would have to cut them.
-    if (hold.limitMs > 0) this.#stopServing();
+    if (ensemble.electionHoldMs > 0) clients.hold();
     clock.cancelTimer(this.#timer);
     this.#timer = clock.startTimer(resigningMs, this, 0);
   }
@@ -508,23 +492,21 @@ export class Leader implements LearnerMasterRole, TimerListener, RunningEpoch, W
     this.#state = { kind: 'finishing', handover, onFinished };
     this.#context.runningClock.stop();
     if (!this.#mustWait()) return onFinished();
-    this.#stopServing();
+    this.#context.clients.hold();
     // A successor may have been named.
     this.#master.flush();
   }
 
   #becomeEnded(): void {
-    const { clock, duties, state } = this.#context;
+    const { clock, clients } = this.#context;
     assert(this.#state.kind !== 'ended', 'a leader ends once');
     const handover = this.#handover;
     this.#state = { kind: 'ended' };
     clock.cancelTimer(this.#timer);
-    duties.stop();
+    clients.stopLeading();
     this.#context.runningClock.stop();
     this.#followers.wait.end();
     this.#leases.close();
-    // The next leader may lack a closeSession. One that it has removes its session anyway.
-    for (const session of state.sessions.all()) session.closing = false;
     handover?.wait.end();
     this.#master.close();
   }
@@ -542,11 +524,6 @@ export class Leader implements LearnerMasterRole, TimerListener, RunningEpoch, W
   #mustWait(): boolean {
     if (this.#followers.mustWait(this.#context.recent.newestZxid)) return true;
     return this.#handover?.mustWait() === true;
-  }
-
-  #stopServing(): void {
-    this.#context.duties.stop();
-    this.#context.hold.begin();
   }
 
   #startServing(link: LearnerHandler): void {

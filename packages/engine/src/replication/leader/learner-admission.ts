@@ -10,10 +10,12 @@
 import type { Zxid } from '@meerkat/protocol';
 import { type LearnerHandler, LearnerStage } from '../learner-master/learner-handler.ts';
 import type { LearnerMaster } from '../learner-master/learner-master.ts';
-import type { MemberContext } from '../state/member-context.ts';
+import type { Needs } from '../state/needs.ts';
 import type { RunningEpoch } from '../trust/trust.ts';
 import { mayVote } from './discovery.ts';
 import type { LeaderHistory } from './leader-history.ts';
+
+type Context = Needs<'view' | 'trust' | 'membership'>;
 
 /** The leader that admits the learners. */
 export interface AdmittingLeader extends Pick<RunningEpoch, 'confirmQuorum' | 'epoch'> {
@@ -26,7 +28,7 @@ export interface AdmittingLeader extends Pick<RunningEpoch, 'confirmQuorum' | 'e
 }
 
 export class LearnerAdmission {
-  readonly #context: MemberContext;
+  readonly #context: Context;
   readonly #master: LearnerMaster;
   readonly #history: LeaderHistory;
   readonly #leader: AdmittingLeader;
@@ -37,7 +39,7 @@ export class LearnerAdmission {
   readonly #ahead = new Set<LearnerHandler>();
 
   constructor(
-    context: MemberContext,
+    context: Context,
     master: LearnerMaster,
     history: LeaderHistory,
     leader: AdmittingLeader,

@@ -46,10 +46,8 @@ class World {
       view,
       state: {
         sessions: new SessionTable(2000),
-        passwords: { onReturned() {} },
         onWriteRefused: () => {},
       },
-      intake: { onSessionEnding: () => {} },
     };
     const pipeline = {
       prepareForwarded: () => this.prepared++,

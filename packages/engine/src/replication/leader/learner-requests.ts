@@ -3,21 +3,15 @@
  * `LeaderZooKeeperServer.java`): their requests become transactions, their sessions are touched,
  * moved and revalidated, and their syncs are answered after earlier proposals.
  */
+
 import { assert, ErrorCode, JuteReader, OpCode, type Zxid } from '@meerkat/protocol';
-import type { EnsembleConfig } from '../../base/ensemble-config.ts';
-import type { Clock } from '../../base/ports.ts';
 import { Queue } from '../../base/queue.ts';
-import type { ReplicaConfig } from '../../base/replica-config.ts';
-import type { QuorumView } from '../../quorum/quorum-view.ts';
 import type { ProposalListener, WritePipeline } from '../../requests/writes/write-pipeline.ts';
 import { newWriteRequest, type WriteRequest } from '../../requests/writes/write-route.ts';
 import { RevalidationQueue } from '../../sessions/revalidation-queue.ts';
 import type { SessionReporter } from '../../sessions/session.ts';
-import type { ReplicaState } from '../../transactions/replica-state.ts';
 import { type LearnerHandler, LearnerStage } from '../learner-master/learner-handler.ts';
-import type { Timeouts } from '../liveness/timeouts.ts';
-import type { MemberContext } from '../state/member-context.ts';
-import type { RecentTransactions } from '../state/recent-transactions.ts';
+import type { Needs } from '../state/needs.ts';
 import {
   forwardRefusal,
   isUnanswerable,
@@ -31,26 +25,13 @@ import { PacketIds, type ReceivedPacket } from '../wire/quorum-packet.ts';
 import type { SessionReport } from '../wire/session-packets.ts';
 import type { QuorumRounds } from './quorum-rounds.ts';
 
-/** The parts of `MemberContext` that the requests of learners use. */
-interface RequestsContext {
-  readonly config: ReplicaConfig;
-  readonly counters: { revalidations: number };
-  readonly timeouts: Pick<Timeouts, 'reportedSessionMs'>;
-  readonly ensemble: Pick<EnsembleConfig, 'myId' | 'limits'>;
-  readonly view: QuorumView;
-  readonly clock: Pick<Clock, 'monotonicMs' | 'wallMs'>;
-  readonly state: Pick<ReplicaState, 'sessions' | 'onWriteRefused'> & {
-    readonly passwords: Pick<ReplicaState['passwords'], 'onReturned'>;
-  };
-  readonly intake: Pick<MemberContext['intake'], 'onSessionEnding'>;
-  readonly recent: Pick<RecentTransactions, 'outstandingBytes' | 'outstandingCount' | 'newestZxid'>;
-}
+type Context = Needs<'view' | 'state' | 'recent' | 'clients' | 'counters'>;
 
 type Preparer = Pick<WritePipeline, 'prepare' | 'prepareForwarded'>;
 type Proposer = Pick<ProposalListener, 'logMove' | 'confirmQuorum'>;
 
 export class LearnerRequests {
-  readonly #context: RequestsContext;
+  readonly #context: Context;
   readonly #pipeline: Preparer;
   readonly #data = new JuteReader();
   readonly #request: WriteRequest;
@@ -64,12 +45,7 @@ export class LearnerRequests {
   /** Learners that ask about sessions whose closeSession is not committed yet. */
   readonly #closingSessions: RevalidationQueue<LearnerHandler> = new RevalidationQueue();
 
-  constructor(
-    context: RequestsContext,
-    pipeline: Preparer,
-    rounds: QuorumRounds,
-    proposals: Proposer,
-  ) {
+  constructor(context: Context, pipeline: Preparer, rounds: QuorumRounds, proposals: Proposer) {
     this.#proposals = proposals;
     this.#rounds = rounds;
     this.#context = context;
@@ -120,16 +96,13 @@ export class LearnerRequests {
    */
   revalidate(link: LearnerHandler, report: SessionReport): string | null {
     const { idHi: sessionHi, idLo: sessionLo, timeoutMs } = report;
-    const { state, clock, intake, counters } = this.#context;
+    const { state, clock, clients, counters } = this.#context;
     counters.revalidations++;
     const session = state.sessions.get(sessionHi, sessionLo);
     if (session !== undefined && !session.closing && !session.isLocal) {
-      // If the client is still connected here, that connection is the older one.
-      intake.onSessionEnding(sessionHi, sessionLo);
-      state.sessions.crowd.onReturned(session, clock.monotonicMs());
+      clients.onMovedAway(session);
       session.heardMs = clock.monotonicMs();
       session.owner = link;
-      state.passwords.onReturned(session);
       state.sessions.expiry.touch(session, session.heardMs, this.#grantedTimeoutMs(timeoutMs));
     }
     this.#proposals.logMove(sessionHi, sessionLo);

@@ -7,25 +7,28 @@
  * sends but does not hear would otherwise propose the end of all sessions, and the next leader
  * would commit that.
  */
+
 import { assert } from '@meerkat/protocol';
 import type { TimerListener } from '../../base/ports.ts';
 import type { LearnerHandler } from '../learner-master/learner-handler.ts';
 import type { LearnerMaster } from '../learner-master/learner-master.ts';
-import type { MemberContext } from '../state/member-context.ts';
+import type { Needs } from '../state/needs.ts';
 import type { LeaseReport } from '../wire/lease-stream.ts';
 import { readSessionReports } from '../wire/session-packets.ts';
 import { agreedNumber } from './commit-rule.ts';
 import type { LeaderBroadcast } from './leader-broadcast.ts';
 
+type Context = Needs<'view' | 'state' | 'lease' | 'voters'>;
+
 export class LeaseGrants implements TimerListener {
-  readonly #context: MemberContext;
+  readonly #context: Context;
   readonly #master: LearnerMaster;
   readonly #broadcast: LeaderBroadcast;
   /** Number of rounds that have begun since the leader's lease was renewed. */
   #openRounds = 0;
   #timer = 0;
 
-  constructor(context: MemberContext, master: LearnerMaster, broadcast: LeaderBroadcast) {
+  constructor(context: Context, master: LearnerMaster, broadcast: LeaderBroadcast) {
     this.#context = context;
     this.#master = master;
     this.#broadcast = broadcast;

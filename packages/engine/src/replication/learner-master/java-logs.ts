@@ -6,12 +6,15 @@
  * [ZOOKEEPER-4409, 4712]. A DIFF would leave that gap for its next start. A snapshot closes it:
  * Java syncs it to disk before it acknowledges NEWLEADER.
  */
+
 import { asZxid, counterOf, epochOf, type Zxid } from '@meerkat/protocol';
-import type { MemberContext } from '../state/member-context.ts';
+import type { Needs } from '../state/needs.ts';
 import { type LearnerHandler, LearnerStage } from './learner-handler.ts';
 
+type Context = Needs<'state' | 'view' | 'epochs'>;
+
 export class JavaLogs {
-  readonly #context: MemberContext;
+  readonly #context: Context;
   /** By voter: the end of its log, as it has acknowledged it to this leader. */
   readonly #ends = new Map<number, Zxid>();
   /**
@@ -20,7 +23,7 @@ export class JavaLogs {
    */
   readonly #durable = new Map<LearnerHandler, Zxid | null>();
 
-  constructor(context: MemberContext) {
+  constructor(context: Context) {
     this.#context = context;
   }
 

@@ -2,6 +2,7 @@
  * Listens for learners (`Leader.LearnerCnxAcceptor`). Owns the listening ports and the limits on
  * new connections.
  */
+
 import type {
   NetworkAddress,
   PeerListenerEvents,
@@ -11,8 +12,10 @@ import type {
   TimerListener,
 } from '../../base/ports.ts';
 import type { ListenFailure } from '../../base/role-end-reason.ts';
-import type { MemberContext } from '../state/member-context.ts';
+import type { Needs } from '../state/needs.ts';
 import { type LearnerHandler, LearnerStage } from './learner-handler.ts';
+
+type Context = Needs<'view' | 'peers' | 'events'>;
 
 /** Receives the connections that learners open. */
 export interface AcceptedLearners extends PeerStreamEvents {
@@ -26,7 +29,7 @@ export interface AcceptedLearners extends PeerStreamEvents {
 }
 
 export class LearnerAcceptor implements PeerListenerEvents, TimerListener {
-  readonly #context: MemberContext;
+  readonly #context: Context;
   readonly #master: AcceptedLearners;
   readonly #listeners = new Map<PeerListenerId, NetworkAddress>();
   #purpose: ListenFailure['purpose'] = 'learners';
@@ -34,7 +37,7 @@ export class LearnerAcceptor implements PeerListenerEvents, TimerListener {
   readonly #missing: NetworkAddress[] = [];
   #timer = 0;
 
-  constructor(context: MemberContext, master: AcceptedLearners) {
+  constructor(context: Context, master: AcceptedLearners) {
     this.#context = context;
     this.#master = master;
   }

@@ -4,12 +4,16 @@
  *
  * The role (`Leader`, `ObserverMaster`) handles their requests, and decides when they may serve.
  */
-import { assert, asZxid, counterOf, formatZxid, type Zxid } from '@meerkat/protocol';
+
+import { assert, asZxid, counterOf, formatZxid, JuteWriter, type Zxid } from '@meerkat/protocol';
 import type { PeerStreamEvents, PeerStreamId } from '../../base/ports.ts';
 import type { ListenFailure } from '../../base/role-end-reason.ts';
 import { formatQuorumConfig, type QuorumConfig } from '../../quorum/quorum-config.ts';
 import { learnerDeadline } from '../liveness/deadlines.ts';
-import type { MemberContext } from '../state/member-context.ts';
+import type { MasterExtension } from '../state/extension.ts';
+import type { Needs } from '../state/needs.ts';
+import { plainLeader } from '../wire/additions.ts';
+import type { LeaderLink } from '../wire/quorum-packet.ts';
 import { schemeList } from '../wire/scheme-list.ts';
 import { writePing } from '../wire/session-packets.ts';
 import { writeLeaderClaim } from '../wire/sync-packets.ts';
@@ -20,8 +24,14 @@ import {
   type LearnerHandlerEvents,
   LearnerStage,
 } from './learner-handler.ts';
-import { LearnerSync } from './learner-sync.ts';
+import { learnerRefusal } from './learner-refusal.ts';
+import { LearnerSync, type SyncContext } from './learner-sync.ts';
 import { LeaseStreams } from './lease-streams.ts';
+
+export type MasterContext = Needs<
+  'peers' | 'packetLimits' | 'events' | 'clients' | 'extensions' | 'lease' | 'joinTimeout'
+> &
+  SyncContext;
 
 /** The role that learners follow. */
 export interface LearnerMasterRole extends LearnerHandlerEvents {
@@ -29,36 +39,36 @@ export interface LearnerMasterRole extends LearnerHandlerEvents {
   onPacketsHandled(): void;
   /** A learner was disconnected. */
   onDisconnected(learner: LearnerHandler): void;
-  /** Whether a learner has to wait until the clients have passwords that it takes. */
-  awaitsPasswords(learner: LearnerHandler): boolean;
   /** No address for learners can be listened on. */
   onListenFailed(failure: ListenFailure): void;
-}
-
-/** Buffers and bounds of a learner master. */
-export interface LearnerMasterOptions extends LearnerBuffers {
-  /** See `EnsembleLimits`. Default: 0. */
-  readonly catchUpBytesMax?: number;
 }
 
 export class LearnerMaster implements PeerStreamEvents {
   /** Each change replaces the array, so a loop over it may disconnect learners. */
   learners: readonly LearnerHandler[] = [];
   isClosed = false;
-  readonly buffers: LearnerMasterOptions;
+  readonly buffers: LearnerBuffers;
+  readonly extensions: readonly MasterExtension[];
+  /** See `EnsembleLimits`. The observers of a follower get none. */
+  readonly #catchUpBytesMax: number;
   readonly sync: LearnerSync;
   readonly leases: LeaseStreams;
-  readonly #context: MemberContext;
+  readonly #context: MasterContext;
   readonly #role: LearnerMasterRole;
   readonly acceptor: LearnerAcceptor;
   readonly #byStream = new Map<PeerStreamId, LearnerHandler>();
-  /** The learners that wait for public passwords, with the call that goes on. */
+  /** The learners that an extension holds back, with the call that goes on. */
   readonly #waiting = new Map<LearnerHandler, () => void>();
 
-  constructor(context: MemberContext, role: LearnerMasterRole, options: LearnerMasterOptions) {
+  /** @param leader the link of an observer master; null on the leader */
+  constructor(context: MasterContext, role: LearnerMasterRole, leader: LeaderLink | null) {
+    const { limits, ensemble, extensions } = context;
     this.#context = context;
     this.#role = role;
-    this.buffers = options;
+    const unsentBytesMax = leader ? ensemble.observerMasterBytesMax : limits.learnerBytesMax;
+    this.buffers = { toFollowers: new JuteWriter(), toObservers: new JuteWriter(), unsentBytesMax };
+    this.#catchUpBytesMax = leader ? 0 : limits.catchUpBytesMax;
+    this.extensions = extensions.map((extension) => extension.forMaster(this, leader));
     this.acceptor = new LearnerAcceptor(context, this);
     this.sync = new LearnerSync(context);
     this.leases = new LeaseStreams(context);
@@ -77,13 +87,13 @@ export class LearnerMaster implements PeerStreamEvents {
 
   /** Sends the packets written in this turn. */
   flush(): void {
-    const { toFollowers, toObservers, catchUpBytesMax = 0 } = this.buffers;
+    const { toFollowers, toObservers } = this.buffers;
     let sharers = 0;
     for (const link of this.learners) if (link.isCatchingUp) sharers++;
     const memoryBytes = 2 * this.#context.state.memory.queueBytesMax;
     for (const link of this.learners) {
       const count = link.isCatchingUp ? sharers : Math.max(2, this.learners.length);
-      const hasRoom = link.flush(catchUpBytesMax / Math.max(1, sharers), memoryBytes / count);
+      const hasRoom = link.flush(this.#catchUpBytesMax / Math.max(1, sharers), memoryBytes / count);
       if (!hasRoom) this.disconnect(link, 'it reads too slowly');
     }
     toFollowers.clear();
@@ -120,7 +130,7 @@ export class LearnerMaster implements PeerStreamEvents {
     const learner = this.#byStream.get(stream);
     if (this.isClosed) return;
     if (learner === undefined) return this.leases.receive(stream, bytes, start, end);
-    this.#context.intake.beginCommit();
+    this.#context.clients.beginCommit();
     this.#context.attempt(() => learner.received(bytes, start, end));
     if (learner.leaseKey !== null) return this.#acceptLease(learner, learner.leaseKey);
     this.#role.onPacketsHandled();
@@ -153,10 +163,11 @@ export class LearnerMaster implements PeerStreamEvents {
     return this.#context.runningClock.ageMs(contact.heardMs) <= this.#context.timeouts.tickMs;
   }
 
-  /** The older connection of the same server, if that is active; else null. */
-  activeRivalOf(learner: LearnerHandler): LearnerHandler | null {
+  /** Returns why a learner that has said which server it is cannot join; see `learnerRefusal`. */
+  refusalOf(learner: LearnerHandler, setsEpoch: boolean): string | null {
     const older = this.#olderOf(learner);
-    return older !== null && this.isActive(older) ? older : null;
+    const rival = older !== null && this.isActive(older) ? older : null;
+    return learnerRefusal(this.#context, learner, rival, setsEpoch);
   }
 
   /** Disconnects the older connection of the server that `learner` belongs to. */
@@ -179,11 +190,12 @@ export class LearnerMaster implements PeerStreamEvents {
       this.#context.endTurn();
     };
     // The id of this member's history may have changed since the learner has connected.
-    const { trust, keeperMembers } = this.#context;
+    const { trust } = this.#context;
     const refusal = trust.refusalOf(learner.claim, true);
     if (refusal !== null) return this.disconnect(learner, refusal);
-    if (this.#role.awaitsPasswords(learner)) return void this.#waiting.set(learner, resume);
-    if (keeperMembers.hearLearner(learner, this.learners)) this.announceHistory();
+    const isHeldBack = this.extensions.some((extension) => extension.mayJoin?.(learner) === false);
+    if (isHeldBack) return void this.#waiting.set(learner, resume);
+    for (const extension of this.extensions) extension.onJoining?.(learner);
     const { sid, claim, peerLastZxid } = learner;
     const isLost = trust.needsWholeHistory(
       sid,
@@ -208,8 +220,9 @@ export class LearnerMaster implements PeerStreamEvents {
     );
   }
 
-  /** Tries again to synchronise the learners that wait for public passwords. Call it in a timer. */
-  resumeWaiting(): void {
+  /** Lets the extensions act if the role serves, and asks them again for the learners that wait. */
+  onTick(isServing: boolean): void {
+    if (isServing) for (const extension of this.extensions) extension.onTick?.();
     // A learner that still has to wait is added again.
     const waiting = [...this.#waiting];
     for (const [learner, resume] of waiting)
@@ -237,16 +250,10 @@ export class LearnerMaster implements PeerStreamEvents {
   /** @param configText the configuration of the NEWLEADER that follows; null when none does */
   #sendHistory(learner: LearnerHandler, configText: string | null): void {
     if (learner.claim === null) return;
-    const { trust, hold, joinTimeout, keeperMembers, passwordMembers, state } = this.#context;
-    const { leftMs } = state.passwords;
-    const capabilities = {
-      keeperMembers: keeperMembers.announced,
-      logsMoves: hold.areMovesLogged,
-      leaseKey: this.leases.offer(learner),
-      passwords: state.passwords.state,
-      passwordChangeMs: leftMs === null ? undefined : Math.ceil(leftMs),
-      publicLearnerMs: passwordMembers.expectedMs || undefined,
-    };
+    const { trust, clients, joinTimeout } = this.#context;
+    const leaseKey = this.leases.offer(learner);
+    const capabilities = { ...plainLeader, logsMoves: clients.areMovesLogged, leaseKey };
+    for (const extension of this.extensions) Object.assign(capabilities, extension.announce());
     const isPadded = configText !== null && joinTimeout.isPadding;
     writeLeaderClaim(learner.outbox, { claim: trust.claim, capabilities }, configText, isPadded);
   }

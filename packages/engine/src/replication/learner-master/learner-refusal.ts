@@ -2,8 +2,9 @@
  * The reasons why a leader refuses a learner (`LearnerHandler.run`, `Leader.getEpochToPropose`).
  * The texts tell the operator what to change.
  */
+
 import { epochsAheadDoublingsMax } from '../../base/limits.ts';
-import type { MemberContext } from '../state/member-context.ts';
+import type { Needs } from '../state/needs.ts';
 import type { LearnerHandler } from './learner-handler.ts';
 
 /**
@@ -12,7 +13,7 @@ import type { LearnerHandler } from './learner-handler.ts';
  * @returns null when the learner is accepted
  */
 export function learnerRefusal(
-  context: MemberContext,
+  context: Needs<'view' | 'epochs' | 'peers' | 'joinTimeout'>,
   link: LearnerHandler,
   rival: LearnerHandler | null,
   setsEpoch: boolean,

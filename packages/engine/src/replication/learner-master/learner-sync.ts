@@ -7,11 +7,12 @@
  * - The stream continues in memory, and leaves out no uncommitted proposal.
  * - A DIFF or TRUNC reads logs on disk exactly if its plan says so.
  */
+
 import { assert, asZxid, counterOf, epochOf, formatZxid, type Zxid } from '@meerkat/protocol';
 import { listSnapshots } from '../../storage/index.ts';
 import type { RecordedDigest } from '../../transactions/transaction-bytes.ts';
 import { transactionBytesMax } from '../../transactions/transaction-size.ts';
-import type { MemberContext } from '../state/member-context.ts';
+import type { Needs } from '../state/needs.ts';
 import { writeDiff, writeSnap, writeTrunc } from '../wire/sync-packets.ts';
 import { areDifferent } from '../wire/tree-digest.ts';
 import { JavaLogs } from './java-logs.ts';
@@ -26,11 +27,23 @@ import {
   type SyncPlan,
   wholeState,
 } from './sync-plan.ts';
-import { LogStream, RecentStream, SnapshotStream, StreamSequence } from './sync-streams.ts';
+import {
+  LogStream,
+  RecentStream,
+  SnapshotStream,
+  type StreamContext,
+  StreamSequence,
+} from './sync-streams.ts';
+
+export type SyncContext = Needs<
+  'recent' | 'storage' | 'disk' | 'durableZxid' | 'epochs' | 'state' | 'view' | 'trust'
+> &
+  Needs<'counters'> &
+  StreamContext;
 
 export class LearnerSync {
   readonly javaLogs: JavaLogs;
-  readonly #context: MemberContext;
+  readonly #context: SyncContext;
   readonly #observers = new Map<LearnerHandler, SyncPlan['kind']>();
   /** Servers that could not be synchronised from the logs on disk and need a snapshot. */
   readonly #snapshotOnly = new Set<number>();
@@ -40,7 +53,7 @@ export class LearnerSync {
   /** Finished searches; null for those without a result. */
   readonly #found = new Map<LearnerHandler, LogRange | null>();
 
-  constructor(context: MemberContext) {
+  constructor(context: SyncContext) {
     this.#context = context;
     this.javaLogs = new JavaLogs(context);
   }

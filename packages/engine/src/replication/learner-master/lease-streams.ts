@@ -1,21 +1,24 @@
 /** The second streams of the learners of a leader or an observer master (`lease-stream.ts`). */
+
 import { assert } from '@meerkat/protocol';
 import type { PeerStreamId } from '../../base/ports.ts';
-import type { MemberContext } from '../state/member-context.ts';
+import type { Needs } from '../state/needs.ts';
 import { type LeaseReport, type LeaseRound, LeaseStream } from '../wire/lease-stream.ts';
 import { type LearnerHandler, LearnerStage } from './learner-handler.ts';
+
+type Context = Needs<'view' | 'state' | 'peers'>;
 
 export class LeaseStreams {
   /** Receives the reports of learners that serve. Null if this member can grant no lease. */
   onReport: ((learner: LearnerHandler, report: LeaseReport) => void) | null = null;
   /** The last round. */
   round: LeaseRound = { roundMs: 0, shortestTimeoutMs: 0, leaderTimeoutMs: 0 };
-  readonly #context: MemberContext;
+  readonly #context: Context;
   /** By the first stream of a learner, which is its key: its second one; null until that opens. */
   readonly #offered = new Map<PeerStreamId, LeaseStream | null>();
   readonly #byId = new Map<PeerStreamId, LeaseStream>();
 
-  constructor(context: MemberContext) {
+  constructor(context: Context) {
     this.#context = context;
   }
 

@@ -2,9 +2,10 @@
  * The streams that bring a learner to the leader's history: a snapshot, logs on disk, transactions
  * in memory. Each stream owns its source until it is closed.
  */
+
 import { assert, formatZxid, JuteError, type JuteWriter, type Zxid } from '@meerkat/protocol';
 import { transactionBytesMax } from '../../transactions/transaction-size.ts';
-import type { MemberContext } from '../state/member-context.ts';
+import type { Needs } from '../state/needs.ts';
 import type { RecentTransactions } from '../state/recent-transactions.ts';
 import { writeProposal } from '../wire/broadcast-packets.ts';
 import { PacketType } from '../wire/packet-types.ts';
@@ -12,6 +13,8 @@ import { writeBarePacket } from '../wire/quorum-packet.ts';
 import { SnapshotSender } from '../wire/snapshot-stream.ts';
 import type { SyncStream } from './learner-outbox.ts';
 import type { LogRange } from './log-range.ts';
+
+export type StreamContext = Needs<'database' | 'membership' | 'isConfigBehind' | 'writeConfigNode'>;
 
 /** Several streams, one after the other. */
 export class StreamSequence implements SyncStream {
@@ -94,10 +97,10 @@ interface RecentPacket {
 /** A snapshot of the tree. */
 export class SnapshotStream implements SyncStream {
   readonly #sender: SnapshotSender;
-  readonly #context: MemberContext;
+  readonly #context: StreamContext;
   #isSent = false;
 
-  constructor(context: MemberContext) {
+  constructor(context: StreamContext) {
     this.#context = context;
     // A new leader is about to activate it. The learner stores these bytes, and no replay would
     // repair the znode there.
@@ -140,7 +143,7 @@ export class LogStream implements SyncStream {
   };
 
   /** @param next the first transaction in memory, which has to follow directly */
-  constructor(range: LogRange, next: Zxid, { ensemble, config }: MemberContext) {
+  constructor(range: LogRange, next: Zxid, { ensemble, config }: StreamContext) {
     this.#pieceBytes = ensemble.limits.streamPieceBytes;
     this.#transactionBytesMax = transactionBytesMax(config.limits);
     this.#range = range;

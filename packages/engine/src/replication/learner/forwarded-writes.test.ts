@@ -41,19 +41,21 @@ class World {
           return ErrorCode.ok;
         },
       },
-      intake: {
+      clients: {
         touchedSessions: new TouchedSessions(sessions),
-        onWriteApplied: ({ id }: ClientConnection, xid: number) => this.seen.push(`${id}#${xid}`),
-        onSessionEnding: (hi: number) => this.seen.push(`end ${hi}`),
-        onMoveConfirmed: ({ id }: ClientConnection) => this.seen.push(`${id} confirmed`),
-        revalidated: ({ id }: ClientConnection, session: object | null) =>
-          this.seen.push(`${id} ${session === null ? 'gone' : 'lives'}`),
+        replies: {
+          onWriteApplied: ({ id }: ClientConnection, xid: number) => this.seen.push(`${id}#${xid}`),
+          onSessionEnding: (hi: number) => this.seen.push(`end ${hi}`),
+          onMoveConfirmed: ({ id }: ClientConnection) => this.seen.push(`${id} confirmed`),
+          revalidated: ({ id }: ClientConnection, session: object | null) =>
+            this.seen.push(`${id} ${session === null ? 'gone' : 'lives'}`),
+        },
       },
       state: { sessions },
       config: defaultReplicaConfig,
       ensemble: defaultEnsembleConfig,
     };
-    this.route = new ForwardedWrites(this.outbox, context);
+    this.route = new ForwardedWrites({ outbox: this.outbox, runsMeerkat: false }, context);
   }
 
   ask(client: ClientConnection | null, xid: number, type: OpCode, body: Uint8Array = path): void {

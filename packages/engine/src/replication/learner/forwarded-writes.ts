@@ -10,6 +10,7 @@
  * - Each pending sync of a client has a path in `#syncPaths`, and a null in `#syncAskers`.
  * - No sync is answered before a quorum has confirmed the leader (`#beforeSync`).
  */
+
 import {
   assert,
   ErrorCode,
@@ -18,25 +19,22 @@ import {
   OpCode,
   type Zxid,
 } from '@meerkat/protocol';
-import type { EnsembleConfig } from '../../base/ensemble-config.ts';
 import type { EnsembleLimits } from '../../base/limits.ts';
 import { Queue } from '../../base/queue.ts';
-import type { ReplicaConfig } from '../../base/replica-config.ts';
 import type { ClientConnection } from '../../connections/client-connection.ts';
 import type { ReplySink } from '../../connections/reply-sink.ts';
-import type { ClientIntake } from '../../requests/client-intake.ts';
 import type { HeldRoute } from '../../requests/writes/held-route.ts';
 import { PendingTransactions } from '../../requests/writes/pending-transactions.ts';
 import type { WriteRequest, WriteRoute } from '../../requests/writes/write-route.ts';
 import { RevalidationQueue } from '../../sessions/revalidation-queue.ts';
 import type { Session } from '../../sessions/session.ts';
 import type { SessionTable } from '../../sessions/session-table.ts';
-import type { ReplicaState } from '../../transactions/replica-state.ts';
 import { reportSessionEnd } from '../../transactions/report-session-end.ts';
 import type { TransactionApplier } from '../../transactions/transaction-applier.ts';
 import { int32At, typeIn } from '../../transactions/transaction-bytes.ts';
 import { transactionBytesMax } from '../../transactions/transaction-size.ts';
 import { LearnerHandler } from '../learner-master/learner-handler.ts';
+import type { Needs } from '../state/needs.ts';
 import {
   opCodeOf,
   relayRequest,
@@ -47,8 +45,7 @@ import {
   writeRequest,
   writeSyncRequest,
 } from '../wire/forwarded-request.ts';
-import { PacketType } from '../wire/packet-types.ts';
-import { type ReceivedPacket, writeBarePacket } from '../wire/quorum-packet.ts';
+import type { LeaderLink, ReceivedPacket } from '../wire/quorum-packet.ts';
 import {
   type Revalidation,
   type SessionReport,
@@ -58,14 +55,7 @@ import {
 } from '../wire/session-packets.ts';
 import { ObserverRequests } from './observer-requests.ts';
 
-/** The parts of `MemberContext` that forwarding uses. */
-interface ForwardingContext {
-  readonly config: ReplicaConfig;
-  readonly ensemble: Pick<EnsembleConfig, 'limits'>;
-  readonly state: Pick<ReplicaState, 'sessions'>;
-  readonly applier: Pick<TransactionApplier, 'apply'>;
-  readonly intake: ReplySink & Pick<ClientIntake, 'touchedSessions'>;
-}
+type Context = Needs<'state' | 'applier' | 'clients'>;
 
 /**
  * The sender of a sync: an observer that follows this member, a callback of this member itself, or
@@ -78,17 +68,14 @@ export class ForwardedWrites implements WriteRoute {
   readonly ownsSessions = false;
   readonly isReadOnly = false;
   readonly preparesSyncs = true;
-  /** Whether the master is known to answer a sync only after a quorum has. ZooKeeper is not. */
-  doesMasterConfirmSyncs = false;
-  /** Whether the leader has announced the state of the session passwords. */
-  leaderChoosesPasswords = false;
   largeBytes = 0;
   /** Approximate size of the pending requests, bytes. */
   pendingBytes = 0;
-  readonly #outbox: JuteWriter;
+  readonly #link: LeaderLink;
   readonly #myId: number;
-  readonly #applier: ForwardingContext['applier'];
-  readonly #intake: ForwardingContext['intake'];
+  readonly #applier: TransactionApplier;
+  readonly #replies: ReplySink;
+  readonly #touchedSessions: Context['clients']['touchedSessions'];
   readonly #sessions: SessionTable;
   /**
    * Number of active sessions in one packet. Leaders refuse packets that are longer than
@@ -112,9 +99,8 @@ export class ForwardedWrites implements WriteRoute {
   /** Whether the outbox has the write of `#beforeSync`. */
   #isQuorumAsked = false;
 
-  /** @param outbox packets to the leader, sent at the end of the turn */
-  constructor(outbox: JuteWriter, context: ForwardingContext) {
-    this.#outbox = outbox;
+  constructor(link: LeaderLink, context: Context) {
+    this.#link = link;
     this.#myId = context.config.serverId;
     this.#limits = context.ensemble.limits;
     this.#sizesKeptMax = context.config.limits.forwardedSizesKeptMax;
@@ -123,7 +109,8 @@ export class ForwardedWrites implements WriteRoute {
       this.#limits,
     );
     this.#applier = context.applier;
-    this.#intake = context.intake;
+    this.#replies = context.clients.replies;
+    this.#touchedSessions = context.clients.touchedSessions;
     this.#sessions = context.state.sessions;
     this.#touchesMax = Math.floor(transactionBytesMax(context.config.limits) / sessionReportBytes);
   }
@@ -136,7 +123,7 @@ export class ForwardedWrites implements WriteRoute {
       this.#syncPaths.push(reader.readNullableString());
       this.#beforeSync(null);
     }
-    const writer = this.#outbox;
+    const writer = this.#link.outbox;
     const before = writer.length;
     writeRequest(writer, request, reader.bytes, bodyStart, reader.end);
     const size = writer.length - before;
@@ -161,21 +148,21 @@ export class ForwardedWrites implements WriteRoute {
   /** See `WriteRoute`. Asks the leader for a sync on behalf of this member. */
   confirmReads(onConfirmed: () => void): void {
     this.#beforeSync(onConfirmed);
-    writeSyncRequest(this.#outbox);
+    writeSyncRequest(this.#link.outbox);
   }
 
   /**
-   * Records the sender of a sync, and makes sure that the leader asks a quorum before it answers.
+   * Records the sender of a sync, and makes ZooKeeper ask a quorum first, as Meerkat does.
    *
    * Every leader answers a sync only after its earlier proposals are committed, so a write before
    * the sync is enough. That write belongs to no session and fails, so no permission or quota
-   * applies to it. It leaves after all syncs of the turn have arrived, so they share it.
+   * applies to it. The write leaves after all syncs of the turn have arrived, so they share it.
    */
   #beforeSync(asker: SyncAsker): void {
     this.#syncAskers.push(asker);
-    if (this.doesMasterConfirmSyncs || this.#isQuorumAsked) return;
+    if (this.#link.runsMeerkat || this.#isQuorumAsked) return;
     this.#isQuorumAsked = true;
-    writeFailingRequest(this.#outbox, this.#myId);
+    writeFailingRequest(this.#link.outbox, this.#myId);
   }
 
   /** Records that the outbox was sent. */
@@ -185,7 +172,7 @@ export class ForwardedWrites implements WriteRoute {
 
   /** See `WriteRoute`. */
   forwardClose(session: Session, xid: number): void {
-    writeCloseRequest(this.#outbox, session.idHi, session.idLo, xid);
+    writeCloseRequest(this.#link.outbox, session.idHi, session.idLo, xid);
   }
 
   /** See `WriteRoute`. The answer arrives in `onRevalidated`. */
@@ -202,7 +189,7 @@ export class ForwardedWrites implements WriteRoute {
    * counts requests of the session as the observer's, whatever its answer is.
    */
   revalidateForObserver(link: LearnerHandler, report: SessionReport): void {
-    this.#intake.onSessionEnding(report.idHi, report.idLo);
+    this.#replies.onSessionEnding(report.idHi, report.idLo);
     const session = this.#sessions.get(report.idHi, report.idLo);
     if (session !== undefined) session.owner = link;
     this.#sendRevalidate(link, report);
@@ -234,7 +221,7 @@ export class ForwardedWrites implements WriteRoute {
     const sessionLo = sessionLoOf(packet);
     const hasMoved = this.#hasMovedFrom(link, sessionHi, sessionLo, type);
     if (hasMoved) link.sendRevalidation({ sessionHi, sessionLo, result: 'moved' });
-    relayRequest(this.#outbox, packet, hasMoved);
+    relayRequest(this.#link.outbox, packet, hasMoved);
     return null;
   }
 
@@ -255,7 +242,7 @@ export class ForwardedWrites implements WriteRoute {
   }
 
   #sendRevalidate(asker: ClientConnection | LearnerHandler, report: SessionReport): void {
-    writeRevalidate(this.#outbox, report);
+    writeRevalidate(this.#link.outbox, report);
     this.#revalidations.add(report.idHi, report.idLo, asker);
   }
 
@@ -265,7 +252,7 @@ export class ForwardedWrites implements WriteRoute {
    */
   onRevalidated(revalidation: Revalidation): void {
     const { sessionHi: hi, sessionLo: lo, result } = revalidation;
-    if (result === 'moved') return this.#intake.onSessionEnding(hi, lo);
+    if (result === 'moved') return this.#replies.onSessionEnding(hi, lo);
     const revalidations = this.#revalidations;
     const asker =
       result === 'confirmed' ? revalidations.confirm(hi, lo) : revalidations.take(hi, lo);
@@ -273,13 +260,13 @@ export class ForwardedWrites implements WriteRoute {
     if (asker instanceof LearnerHandler) {
       asker.sendRevalidation(revalidation);
     } else if (result === 'confirmed') {
-      this.#intake.onMoveConfirmed(asker, this.#sessions.get(hi, lo));
+      this.#replies.onMoveConfirmed(asker, this.#sessions.get(hi, lo));
     } else {
       // The createSession may still be on its way here, if the client comes from a member that is
       // ahead.
       const timeoutMs = asker.sessionTimeoutMs;
       const session = result === 'lives' ? this.#sessions.track(hi, lo, timeoutMs) : null;
-      this.#intake.revalidated(asker, session);
+      this.#replies.revalidated(asker, session);
     }
   }
 
@@ -290,17 +277,7 @@ export class ForwardedWrites implements WriteRoute {
    */
   answerPing(zxid: Zxid, hasLease: boolean): void {
     const countMax = hasLease ? 0 : this.#touchesMax;
-    writeActiveSessions(this.#outbox, zxid, this.#intake.touchedSessions, countMax);
-  }
-
-  reportProgress(): void {
-    writeBarePacket(this.#outbox, PacketType.progress, 0);
-  }
-
-  /** Tells the leader whether an observer of this follower needs public session passwords. */
-  reportPublicObserver(hasOne: boolean): void {
-    if (this.leaderChoosesPasswords)
-      writeBarePacket(this.#outbox, PacketType.publicPasswords, Number(hasOne));
+    writeActiveSessions(this.#link.outbox, zxid, this.#touchedSessions, countMax);
   }
 
   /**
@@ -320,7 +297,7 @@ export class ForwardedWrites implements WriteRoute {
     const isOldest = this.#isOldest(sessionHi, sessionLo, xid);
     if (!isOldest || (endsSession && this.pending.type !== OpCode.closeSession)) {
       this.#observerRequests.onCommitted(sessionHi, sessionLo, xid);
-      if (endsSession) this.#intake.onSessionEnding(sessionHi, sessionLo);
+      if (endsSession) this.#replies.onSessionEnding(sessionHi, sessionLo);
       this.#applier.apply(bytes, start, end, null);
       return;
     }
@@ -360,7 +337,7 @@ export class ForwardedWrites implements WriteRoute {
     const { connection, xid, type, receivedMs } = pending;
     if (connection !== null) {
       connection.pendingWrites--;
-      this.#intake.onWriteApplied(connection, xid, type as OpCode, error, this.#body, receivedMs);
+      this.#replies.onWriteApplied(connection, xid, type as OpCode, error, this.#body, receivedMs);
     }
     this.largeBytes -= pending.largeBytes;
     assert(this.largeBytes >= 0, 'only pending requests count as large', this.largeBytes);

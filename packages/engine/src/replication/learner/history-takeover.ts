@@ -15,20 +15,27 @@
  * - If files are lost, the proposals that stay may be in memory alone. They are applied and saved
  *   before the cut, while the log is open: a role that ends meanwhile leaves the tree and the vote.
  */
+
 import { assert, asZxid, counterOf, type Zxid } from '@meerkat/protocol';
 import { storedItemBytesMax } from '../../base/limits.ts';
 import type { TimerListener } from '../../base/ports.ts';
 import type { RoleEndReason } from '../../base/role-end-reason.ts';
 import { type HistoryIdentity, identityOf, noIdentity } from '../../storage/files/history-id.ts';
 import type { TreeDigest } from '../../transactions/transaction-bytes.ts';
-import type { MemberContext } from '../state/member-context.ts';
 import { readConfigText } from '../state/membership.ts';
+import type { Needs } from '../state/needs.ts';
 import { PacketType } from '../wire/packet-types.ts';
 import type { ReceivedPacket } from '../wire/quorum-packet.ts';
 import { ReceivedSnapshot, streamEndBytes } from '../wire/received-snapshot.ts';
 import { SnapshotReceiver } from '../wire/snapshot-stream.ts';
 import { readSharedZxid, readTruncDigest } from '../wire/sync-packets.ts';
 import { areDifferent } from '../wire/tree-digest.ts';
+
+type Context = Needs<
+  'recent' | 'storage' | 'durableZxid' | 'epochs' | 'state' | 'applier' | 'database'
+> &
+  Needs<'applyProposals' | 'enterEpoch' | 'whenStored' | 'onHistoryReplaced' | 'settleTree'> &
+  Needs<'membership' | 'clients'>;
 
 /** Receives the result of a takeover. */
 export interface TakeoverEvents {
@@ -70,7 +77,7 @@ export class HistoryTakeover implements TimerListener {
   identity: HistoryIdentity = noIdentity;
   /** The configuration of NEWLEADER, if the leader has sent it in advance. Java does not. */
   configText: string | null = null;
-  readonly #context: MemberContext;
+  readonly #context: Context;
   readonly #events: TakeoverEvents;
   readonly #isTreeWrong: boolean;
   #stage: Stage = 'awaited';
@@ -78,7 +85,7 @@ export class HistoryTakeover implements TimerListener {
   #isMemoryStale = false;
 
   /** @param isTreeWrong whether a snapshot has to replace all files, which may have that tree */
-  constructor(context: MemberContext, events: TakeoverEvents, isTreeWrong: boolean) {
+  constructor(context: Context, events: TakeoverEvents, isTreeWrong: boolean) {
     this.#isTreeWrong = isTreeWrong;
     this.#context = context;
     this.#events = events;
@@ -141,7 +148,7 @@ export class HistoryTakeover implements TimerListener {
       else {
         this.#kind = 'SNAP';
         const sharedZxid = this.#isTreeWrong ? asZxid(0) : readSharedZxid(packet);
-        this.#context.hold.abandon('history');
+        this.#context.clients.closeHeld();
         this.#closeLog(() => this.#receive({ zxid, sharedZxid, epoch }));
       }
     } else return false;
@@ -239,9 +246,9 @@ export class HistoryTakeover implements TimerListener {
   }
 
   #truncate(zxid: Zxid, digest: TreeDigest | null): void {
-    const { storage, hold } = this.#context;
+    const { storage, clients } = this.#context;
     const keepsTree = this.#cutsOnlyProposals(zxid);
-    if (!keepsTree) hold.abandon('history');
+    if (!keepsTree) clients.closeHeld();
     this.#isMemoryStale = true;
     const error = storage.replacement.truncate(zxid, keepsTree);
     if (error !== null) {
@@ -275,7 +282,7 @@ export class HistoryTakeover implements TimerListener {
   }
 
   #replaceTree(replace: () => void): void {
-    this.#context.hold.abandon('history');
+    this.#context.clients.closeHeld();
     replace();
     this.#context.onHistoryReplaced();
     this.#context.settleTree();

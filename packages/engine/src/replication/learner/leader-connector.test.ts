@@ -32,7 +32,7 @@ class World {
       ensemble: defaultEnsembleConfig,
       view: new QuorumView(quorumVerifierOf(parseQuorumConfig(members))),
       peers,
-      hold: { route: null },
+      clients: { heldRoute: null },
     };
     this.dial = new LeaderConnector(context, leader, port, {
       onPeerOpened: () => {},

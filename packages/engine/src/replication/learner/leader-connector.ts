@@ -4,29 +4,17 @@
  * opens streams in the place of a leader that does not listen yet, so an attempt has succeeded only
  * when the leader has answered.
  */
+
 import { assert } from '@meerkat/protocol';
-import type { EnsembleConfig } from '../../base/ensemble-config.ts';
 import type {
-  Clock,
   DialTarget,
-  PeerNetwork,
   PeerStreamEvents,
   PeerStreamId,
   TimerListener,
 } from '../../base/ports.ts';
-import type { QuorumView } from '../../quorum/quorum-view.ts';
-import type { Timeouts } from '../liveness/timeouts.ts';
-import type { ElectionHold } from '../state/election-hold.ts';
+import type { Needs } from '../state/needs.ts';
 
-/** The parts of `MemberContext` that a connector uses. */
-interface ConnectorContext {
-  readonly timeouts: Pick<Timeouts, 'connectLimitMs'>;
-  readonly ensemble: Pick<EnsembleConfig, 'redialDelayMs'>;
-  readonly view: QuorumView;
-  readonly clock: Clock;
-  readonly peers: Pick<PeerNetwork, 'dial' | 'destroy'>;
-  readonly hold: Pick<ElectionHold, 'route'>;
-}
+type Context = Needs<'view' | 'peers' | 'clients'>;
 
 /** Receives the result. */
 interface LeaderConnectorEvents extends PeerStreamEvents {
@@ -34,7 +22,7 @@ interface LeaderConnectorEvents extends PeerStreamEvents {
 }
 
 export class LeaderConnector implements TimerListener {
-  readonly #context: ConnectorContext;
+  readonly #context: Context;
   readonly #leader: number;
   readonly #port: number | null;
   readonly #dialler: LeaderConnectorEvents;
@@ -47,7 +35,7 @@ export class LeaderConnector implements TimerListener {
 
   /** @param port used instead of the quorum port, for an observer master; else null */
   constructor(
-    context: ConnectorContext,
+    context: Context,
     leader: number,
     port: number | null,
     dialler: LeaderConnectorEvents,
@@ -97,9 +85,9 @@ export class LeaderConnector implements TimerListener {
   /** Handles a stream that has not opened, or has ended before the leader's answer. */
   onClosed(stream: PeerStreamId, reason: string): void {
     if (!this.#open.delete(stream) || this.#isOver || this.#open.size > 0) return;
-    const { clock, ensemble, hold } = this.#context;
+    const { clock, ensemble, clients } = this.#context;
     // A new leader listens a moment after its election, and clients of this member may be waiting.
-    if (hold.route !== null && this.#earlyDelayMs < ensemble.redialDelayMs) {
+    if (clients.heldRoute !== null && this.#earlyDelayMs < ensemble.redialDelayMs) {
       this.#attempts--;
       this.#timer = clock.startTimer(this.#earlyDelayMs, this, 0);
       this.#earlyDelayMs *= 2;

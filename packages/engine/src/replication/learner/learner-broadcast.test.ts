@@ -15,6 +15,7 @@ class World {
   readonly recent = new RecentTransactions(100, 1024 * 1024);
   readonly left: string[] = [];
   readonly outbox = new JuteWriter(64);
+  readonly link = { outbox: this.outbox, runsMeerkat: false };
   readonly broadcast: LearnerBroadcast;
   /** Number of uncommitted bytes in addition to those in `recent`. */
   outstandingBytes = 0;
@@ -32,9 +33,8 @@ class World {
       ensemble: defaultEnsembleConfig,
       counters: new MemberCounters(),
       durableZxid: 9 as Zxid,
-      hold: { route: null },
+      clients: { heldRoute: null, countAge: () => {} },
       applier: { differing: { zxid: 0 } },
-      countAge: () => {},
       storage: { log, areFilesBehind: false, detachFiles: () => false, onCommitted: () => {} },
       recent: new Proxy(recent, {
         get: (target, key) => {
@@ -50,7 +50,7 @@ class World {
       store: () => {},
       activate: (_text: string, leader: number) => this.activated.push(leader) > 0,
     };
-    this.broadcast = new LearnerBroadcast(context, this.outbox, route, membership, {
+    this.broadcast = new LearnerBroadcast(context, this.link, route, membership, {
       get isOver() {
         return isOver();
       },
@@ -124,7 +124,7 @@ test('durable proposals are acknowledged one by one, and once', () => {
 test('a leader that runs Meerkat gets one ACK for all proposals that are durable', () => {
   const world = new World();
   for (let zxid = 1; zxid <= 4; zxid++) world.propose(zxid);
-  world.broadcast.needsEachAck = false;
+  world.link.runsMeerkat = true;
   world.broadcast.beginAcknowledging();
   world.broadcast.acknowledge(3 as Zxid);
   world.broadcast.acknowledge(3 as Zxid);

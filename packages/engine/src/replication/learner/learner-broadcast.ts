@@ -7,21 +7,21 @@
  * Disconnects from a leader that leaves out a transaction, commits another one than the oldest
  * proposal, or lets too many proposals wait for their commit.
  */
-import { assert, asZxid, type JuteWriter, OpCode, type Zxid } from '@meerkat/protocol';
-import type { EnsembleConfig } from '../../base/ensemble-config.ts';
+
+import { assert, asZxid, OpCode, type Zxid } from '@meerkat/protocol';
 import type { RoleEndReason } from '../../base/role-end-reason.ts';
-import type { TransactionSink } from '../../requests/writes/write-pipeline.ts';
 import { follows } from '../../storage/log/log-format.ts';
 import { configTextIn, typeIn } from '../../transactions/transaction-bytes.ts';
 import { TransactionShape } from '../../transactions/transaction-shape.ts';
-import type { ElectionHold } from '../state/election-hold.ts';
-import type { MemberContext } from '../state/member-context.ts';
+import type { Needs } from '../state/needs.ts';
 import { readNextLeader, transactionStartOf } from '../wire/broadcast-packets.ts';
 import { PacketType } from '../wire/packet-types.ts';
-import { type ReceivedPacket, writeBarePacket } from '../wire/quorum-packet.ts';
+import { type LeaderLink, type ReceivedPacket, writeBarePacket } from '../wire/quorum-packet.ts';
 import type { ForwardedWrites } from './forwarded-writes.ts';
 import type { LearnerMembership } from './learner-membership.ts';
 import type { ObserverMaster } from './observer-master.ts';
+
+type Context = Needs<'recent' | 'storage' | 'durableZxid' | 'applier' | 'clients' | 'counters'>;
 
 /** The learner that takes part in the broadcast. */
 export interface BroadcastHost {
@@ -37,27 +37,13 @@ export interface BroadcastHost {
   disconnect(reason: RoleEndReason, nextLeader?: number): void;
 }
 
-/** The parts of `MemberContext` that the broadcast uses. */
-interface BroadcastContext
-  extends Pick<MemberContext, 'config' | 'recent' | 'counters' | 'durableZxid' | 'countAge'> {
-  readonly ensemble: Pick<EnsembleConfig, 'limits'>;
-  readonly applier: { readonly differing: { readonly zxid: number } };
-  readonly hold: Pick<ElectionHold, 'route'>;
-  readonly storage: Pick<
-    MemberContext['storage'],
-    'areFilesBehind' | 'detachFiles' | 'onCommitted'
-  > & {
-    readonly log: Pick<TransactionSink, 'writer' | 'beginRecord' | 'endRecord'> | null;
-  };
-}
-
 type CommitRoute = Pick<ForwardedWrites, 'applyCommitted'>;
 
 type Reconfigurations = Pick<LearnerMembership, 'propose' | 'store' | 'activate'>;
 
 export class LearnerBroadcast {
-  readonly #context: BroadcastContext;
-  readonly #outbox: JuteWriter;
+  readonly #context: Context;
+  readonly #link: LeaderLink;
   readonly #route: CommitRoute;
   readonly #membership: Reconfigurations;
   readonly #follower: BroadcastHost;
@@ -73,23 +59,20 @@ export class LearnerBroadcast {
   #earlyZxid = Number.NEGATIVE_INFINITY;
   /** Whether an observer that serves writes no log (`syncEnabled=false`). */
   isWithoutLog = false;
-  /** Whether the leader may run ZooKeeper. For Meerkat, an ACK covers all earlier proposals. */
-  needsEachAck = true;
   /** Transactions committed in this turn, for the snapshot schedule. */
   #committedCount = 0;
   #committedBytes = 0;
 
-  /** @param outbox packets to the leader, sent at the end of the turn */
   constructor(
-    context: BroadcastContext,
-    outbox: JuteWriter,
+    context: Context,
+    link: LeaderLink,
     route: CommitRoute,
     membership: Reconfigurations,
     follower: BroadcastHost,
   ) {
     this.#context = context;
     this.#shape = new TransactionShape(context.config);
-    this.#outbox = outbox;
+    this.#link = link;
     this.#route = route;
     this.#membership = membership;
     this.#follower = follower;
@@ -147,7 +130,7 @@ export class LearnerBroadcast {
     if (!recent.isNextZxid(zxid)) recent.clear();
     recent.add(bytes, start, dataEnd, zxid);
     this.#lastZxid = zxid;
-    this.#context.countAge(this.#context.counters.proposalLatency, bytes, start);
+    this.#context.clients.countAge(this.#context.counters.proposalLatency, bytes, start);
   }
 
   /** Handles EARLYCOMMIT. */
@@ -189,9 +172,9 @@ export class LearnerBroadcast {
     const start = recent.bodyStart(number);
     const end = recent.bodyEnd(number);
     assert(zxid <= this.#lastZxid, 'a commit follows its proposal', zxid, this.#lastZxid);
-    this.#context.countAge(this.#context.counters.propagationLatency, block, start);
+    this.#context.clients.countAge(this.#context.counters.propagationLatency, block, start);
     recent.commitNext();
-    this.#route.applyCommitted(block, start, end, this.#context.hold.route);
+    this.#route.applyCommitted(block, start, end, this.#context.clients.heldRoute);
     if (this.#context.applier.differing.zxid === zxid) this.#follower.onDigestDifferent();
     if (this.#follower.isOver) return;
     this.#follower.observerMaster?.onCommitted(block, start, end, zxid, leader);
@@ -223,20 +206,21 @@ export class LearnerBroadcast {
     });
   }
 
-  /** Acknowledges the durable proposals. */
+  /** Acknowledges the durable proposals: each one to ZooKeeper, and only the last to Meerkat. */
   acknowledge(durable: Zxid): void {
     const { recent, durableZxid } = this.#context;
+    const { outbox, runsMeerkat } = this.#link;
     const fromZxid = this.#ackFrom;
     assert(durable <= durableZxid, 'an ACK names a durable proposal', durable, durableZxid);
     assert(!this.isWithoutLog, 'a member without a log acknowledges nothing');
     for (let number = recent.numberFrom(this.#ackFrom); number < recent.end; number++) {
       const zxid = recent.zxidOf(number);
       if (zxid > durable) break;
-      if (this.needsEachAck) writeBarePacket(this.#outbox, PacketType.ack, zxid);
+      if (!runsMeerkat) writeBarePacket(outbox, PacketType.ack, zxid);
       this.#ackFrom = asZxid(zxid + 1);
     }
-    if (this.needsEachAck || this.#ackFrom === fromZxid) return;
-    writeBarePacket(this.#outbox, PacketType.ack, this.#ackFrom - 1);
+    if (!runsMeerkat || this.#ackFrom === fromZxid) return;
+    writeBarePacket(outbox, PacketType.ack, this.#ackFrom - 1);
   }
 
   /** Reports the commits of this turn to the snapshot schedule. */

@@ -3,19 +3,22 @@
  * proposed configuration counts in elections; a committed one is in force. Also checks whether the
  * leader and this member's role are still the same.
  */
+
 import { assert, asZxid, epochOf } from '@meerkat/protocol';
 import type { LearnerType } from '../../quorum/member.ts';
 import type { QuorumConfig } from '../../quorum/quorum-config.ts';
-import type { MemberContext } from '../state/member-context.ts';
 import { type MembershipChange, readConfigText } from '../state/membership.ts';
+import type { Needs } from '../state/needs.ts';
+
+type Context = Needs<'membership' | 'member'>;
 
 export class LearnerMembership {
-  readonly #context: MemberContext;
+  readonly #context: Context;
   readonly #leader: number;
   /** The configuration of NEWLEADER; in force from UPTODATE on. */
   #newConfig: QuorumConfig | null = null;
 
-  constructor(context: MemberContext, leader: number) {
+  constructor(context: Context, leader: number) {
     this.#context = context;
     this.#leader = leader;
   }

@@ -5,15 +5,19 @@
  * of raft. It goes on serving, and takes that back with the leader's next byte. So only a quorum
  * can leave a leader before `syncLimit`, and a member with a bad link deposes none.
  */
+
 import { assert } from '@meerkat/protocol';
 import { dialTimedOut } from '../../base/ports.ts';
 import type { LearnerEndReason } from '../../base/role-end-reason.ts';
 import { PeerState } from '../../election/index.ts';
 import { earliest, leaderDeadline } from '../liveness/deadlines.ts';
 import { roundShare, suspicionShare } from '../liveness/timeouts.ts';
-import type { MemberContext } from '../state/member-context.ts';
+import type { Needs } from '../state/needs.ts';
 import { parseClaimFields } from '../wire/history-claim.ts';
 import type { LeaseRound } from '../wire/lease-stream.ts';
+
+type Context = Needs<'view' | 'trust' | 'voters' | 'state' | 'member'> &
+  Needs<'lease' | 'joinTimeout' | 'diskDeadline'>;
 
 /** The learner that watches its leader. */
 export interface WatchingLearner {
@@ -32,7 +36,7 @@ export class LearnerWatch {
   readonly leader: number;
   /** When the next grant is due, which shows that the leader hears a quorum; else `Infinity`. */
   grantDueMs: number = Number.POSITIVE_INFINITY;
-  readonly #context: MemberContext;
+  readonly #context: Context;
   readonly #learner: WatchingLearner;
   /** The last bytes on the first stream. */
   #heardMs: number;
@@ -43,7 +47,7 @@ export class LearnerWatch {
   #suspicion: Suspicion | null = null;
   #leaseFailure: LearnerEndReason | null = null;
 
-  constructor(context: MemberContext, leader: number, learner: WatchingLearner) {
+  constructor(context: Context, leader: number, learner: WatchingLearner) {
     this.leader = leader;
     this.#context = context;
     this.#learner = learner;

@@ -33,7 +33,6 @@ import {
 } from '@meerkat/protocol';
 import type { PeerStreamEvents, PeerStreamId } from '../../base/ports.ts';
 import type { LearnerEndReason, RoleEndReason } from '../../base/role-end-reason.ts';
-import { onlyPublic } from '../../sessions/session-passwords.ts';
 import { identityOf } from '../../storage/files/history-id.ts';
 import type { MemberContext } from '../state/member-context.ts';
 import type { RunningEpoch } from '../trust/trust.ts';
@@ -41,7 +40,12 @@ import { readLeaderAddition } from '../wire/additions.ts';
 import { readSuccessor } from '../wire/broadcast-packets.ts';
 import { PacketReader, type PacketReceiver } from '../wire/packet-reader.ts';
 import { PacketType, type TypeToLearner } from '../wire/packet-types.ts';
-import { dataReader, type ReceivedPacket, writeBarePacket } from '../wire/quorum-packet.ts';
+import {
+  dataReader,
+  type LeaderLink,
+  type ReceivedPacket,
+  writeBarePacket,
+} from '../wire/quorum-packet.ts';
 import { readOverdueMs, readRevalidation } from '../wire/session-packets.ts';
 import {
   readConfigAfterClaim,
@@ -88,7 +92,7 @@ export class Learner
   readonly #isObserver: boolean;
   readonly #connector: LeaderConnector;
   readonly #reader: PacketReader;
-  readonly #outbox: JuteWriter = new JuteWriter(4096);
+  readonly #link: LeaderLink = { outbox: new JuteWriter(), runsMeerkat: false };
   readonly #forwardedWrites: ForwardedWrites;
   readonly #takeover: HistoryTakeover;
   readonly #membership: LearnerMembership;
@@ -126,17 +130,22 @@ export class Learner
     const { packetLimits, ensemble } = context;
     const dataBytesMax = Math.max(ensemble.limits.proposalBytesMax, packetLimits.dataBytesMax);
     this.#reader = new PacketReader({ ...packetLimits, dataBytesMax }, this);
-    this.#forwardedWrites = new ForwardedWrites(this.#outbox, context);
+    this.#forwardedWrites = new ForwardedWrites(this.#link, context);
     this.#takeover = new HistoryTakeover(context, this, snapshotEpoch !== null);
     this.#membership = new LearnerMembership(context, leader);
     this.#broadcast = new LearnerBroadcast(
       context,
-      this.#outbox,
+      this.#link,
       this.#forwardedWrites,
       this.#membership,
       this,
     );
-    this.#reports = new ProgressReports(context, this.#forwardedWrites, this.#broadcast);
+    this.#reports = new ProgressReports(
+      context,
+      this.#link,
+      this.#forwardedWrites,
+      this.#broadcast,
+    );
     this.#treeCheck = new TreeCheck(context, leader);
     const port = master === null ? null : context.ensemble.observerMasterPort;
     this.watch = new LearnerWatch(context, leader, this);
@@ -168,7 +177,7 @@ export class Learner
   /** Connects to the leader. */
   start(): void {
     this.#reports.onTimer();
-    this.#context.hold.areMovesLogged = false;
+    this.#context.clients.areMovesLogged = false;
     this.#context.runningClock.watch(() => this.#check());
     this.#connector.start();
   }
@@ -189,11 +198,11 @@ export class Learner
     this.#broadcast.countCommitted();
     if (this.#phase === 'serving') this.#renewal?.report();
     this.observerMaster?.flush();
-    if (this.#outbox.length === 0 || this.#stream === 0 || this.#phase === 'ended') return;
+    if (this.#link.outbox.length === 0 || this.#stream === 0 || this.#phase === 'ended') return;
     const { peers } = this.#context;
     // The buffer is shared with `ForwardedWrites`, and the network keeps the bytes passed to it.
-    const bytes = this.#outbox.toBytes();
-    this.#outbox.clear();
+    const bytes = this.#link.outbox.toBytes();
+    this.#link.outbox.clear();
     this.#forwardedWrites.onSent();
     peers.send(this.#stream, bytes, 0, bytes.length);
   }
@@ -204,7 +213,7 @@ export class Learner
     if (this.#phase !== 'serving' || this.#isObserver) return;
     this.#broadcast.acknowledge(zxid);
     if (!this.#broadcast.canCommitEarly) return;
-    this.#context.intake.beginCommit();
+    this.#context.clients.beginCommit();
     this.#guard(() => this.#broadcast.commitEarly());
   }
 
@@ -229,7 +238,7 @@ export class Learner
     this.#hasHeard = true;
     this.watch.onHeard();
     this.#reports.onProgress();
-    this.#context.intake.beginCommit();
+    this.#context.clients.beginCommit();
     this.#guard(() => this.#reader.push(bytes, start, end));
     if (this.isPaused && !this.isOver) this.#context.peers.setReading(stream, false);
   }
@@ -248,7 +257,7 @@ export class Learner
   get step(): WatchingLearner['step'] {
     const phase = this.#phase;
     if (phase === 'dialling' || phase === 'synced' || phase === 'serving') return phase;
-    return this.#reports.isAllowed ? 'receiving' : 'registering';
+    return this.#link.runsMeerkat ? 'receiving' : 'registering';
   }
 
   /** See `RunningClock.watch`. */
@@ -280,7 +289,7 @@ export class Learner
         return this.#onLeaderInfo(packet);
       case 'promised':
         if (packet.type === PacketType.confirmEpoch) {
-          return writeBarePacket(this.#outbox, PacketType.confirmEpoch, packet.zxid);
+          return writeBarePacket(this.#link.outbox, PacketType.confirmEpoch, packet.zxid);
         }
         return this.#beginSynchronising(packet);
       case 'syncing':
@@ -333,15 +342,9 @@ export class Learner
     }
     const { claim, capabilities } = addition;
     this.#takeover.identity = claim;
-    this.#context.keeperMembers.hearLeader(capabilities.keeperMembers);
-    this.#context.state.passwords.adopt(capabilities.passwords);
-    this.#context.state.passwords.leftMs = capabilities.passwordChangeMs ?? null;
-    this.#context.passwordMembers.expectedMs = capabilities.publicLearnerMs ?? 0;
-    this.#forwardedWrites.leaderChoosesPasswords = true;
-    this.#context.hold.areMovesLogged = capabilities.logsMoves;
-    this.#forwardedWrites.doesMasterConfirmSyncs = true;
-    this.#reports.isAllowed = true;
-    this.#broadcast.needsEachAck = false;
+    this.#link.runsMeerkat = true;
+    this.#context.clients.areMovesLogged = capabilities.logsMoves;
+    for (const extension of this.#context.extensions) extension.hearLeader(capabilities);
     this.#takeover.configText = readConfigAfterClaim(data) ?? this.#takeover.configText;
     const [target, key] = [this.#connector.targetOf(this.#stream), capabilities.leaseKey];
     if (key) this.#renewal ??= new LeaseRenewal(this.#context, target, key, this.watch);
@@ -364,7 +367,7 @@ export class Learner
     this.#context.whenStored(() => {
       if (this.isOver) return;
       this.#isStoring = false;
-      this.#context.intake.beginCommit();
+      this.#context.clients.beginCommit();
       action();
       this.resumeReading();
     });
@@ -405,12 +408,8 @@ export class Learner
 
   /** Handles DIFF, TRUNC or SNAP. */
   #beginSynchronising(packet: ReceivedPacket): void {
-    const { lastZxid, keeperMembers, state } = this.#context;
-    // ZooKeeper sends no claim. That of every leader with Keeper's writes allows reports.
-    if (!this.#reports.isAllowed) {
-      keeperMembers.hearLeader();
-      state.passwords.adopt(onlyPublic);
-    }
+    const { lastZxid, extensions } = this.#context;
+    if (!this.#link.runsMeerkat) for (const extension of extensions) extension.hearLeader(null);
     const isUseful = this.snapshotEpoch === null || packet.type === PacketType.snap;
     if (!isUseful || !this.#takeover.begin(packet, lastZxid, this.#epoch)) this.refuse(packet);
   }
@@ -513,7 +512,7 @@ export class Learner
     // The history of a leader that sends no identity may have other forks and lists.
     this.#takeover.identity = { ...context.trust.claim, marks: [], lists: [] };
     const info = learnerInfoOf(context, this.#isObserver);
-    writeLearnerInfo(this.#outbox, info, context.joinTimeout.isPadding);
+    writeLearnerInfo(this.#link.outbox, info, context.joinTimeout.isPadding);
     context.endTurn();
   }
 
@@ -526,7 +525,7 @@ export class Learner
     this.#epoch = epoch;
     this.afterFiles(() => {
       const ack = this.snapshotEpoch === null ? ackEpochOf(this.#context, isNew) : snapshotRequest;
-      writeAckEpoch(this.#outbox, ack);
+      writeAckEpoch(this.#link.outbox, ack);
     });
   }
 
@@ -556,24 +555,22 @@ export class Learner
     assert(this.#phase === 'persisting', 'NEWLEADER is acknowledged after the disk');
     assert(currentEpoch === this.#epoch, 'a learner has entered its epoch', this.#epoch);
     this.#phase = 'synced';
-    writeBarePacket(this.#outbox, PacketType.ack, makeZxid(this.#epoch, 0));
+    writeBarePacket(this.#link.outbox, PacketType.ack, makeZxid(this.#epoch, 0));
     this.resumeReading();
   }
 
   /** Acknowledges the proposals that have arrived since NEWLEADER, and accepts clients. */
   #becomeServing(): void {
-    const { state, intake, epochs, ensemble, durableZxid } = this.#context;
-    assert(this.#phase === 'synced' && !intake.isServing, 'clients are served from UPTODATE on');
+    const { clients, epochs, ensemble, durableZxid } = this.#context;
+    assert(this.#phase === 'synced' && !clients.isServing, 'clients are served from UPTODATE on');
     assert(epochs.acceptedEpoch === this.#epoch, 'a learner has accepted no later epoch');
     this.#phase = 'serving';
     if (this.#renewal !== null) this.watch.grantDueMs = this.#context.clock.monotonicMs();
-    writeBarePacket(this.#outbox, PacketType.ack, makeZxid(this.#epoch, 0));
+    writeBarePacket(this.#link.outbox, PacketType.ack, makeZxid(this.#epoch, 0));
     this.#treeCheck.onServing();
-    state.outstanding.clear();
     this.#broadcast.beginAcknowledging();
     this.#broadcast.isWithoutLog = this.#isObserver && !ensemble.observerLogs;
-    intake.usePipeline(this.#forwardedWrites);
-    intake.isServing = true;
+    clients.serve(this.#forwardedWrites);
     if (!this.#isObserver) this.#broadcast.acknowledge(durableZxid);
     this.#context.member.onServing({
       epoch: this.#epoch,
@@ -581,8 +578,8 @@ export class Learner
       hasLease: this.#renewal !== null,
     });
     if (this.#isObserver || ensemble.observerMasterPort === 0) return;
-    const route = this.#forwardedWrites;
-    this.observerMaster = new ObserverMaster(this.#context, this.#epoch, route, this.#reports);
+    const [epoch, link, route] = [this.#epoch, this.#link, this.#forwardedWrites];
+    this.observerMaster = new ObserverMaster(this.#context, epoch, link, route, this.#reports);
     this.observerMaster.start(this.#renewal);
   }
 

@@ -3,16 +3,19 @@
  * each round of the leader with the active sessions. An observer master also passes the rounds, the
  * reports and the grants of its observers on.
  */
+
 import { assert, JuteWriter } from '@meerkat/protocol';
 import type { DialTarget, PeerStreamEvents, PeerStreamId } from '../../base/ports.ts';
 import type { LeaseStreams } from '../learner-master/lease-streams.ts';
-import type { MemberContext } from '../state/member-context.ts';
+import type { Needs } from '../state/needs.ts';
 import { type LeaseListener, type LeaseRound, LeaseStream } from '../wire/lease-stream.ts';
 import { sessionReportBytes, writeSessionReport } from '../wire/session-packets.ts';
 import type { LearnerWatch } from './learner-watch.ts';
 
+type Context = Needs<'state' | 'peers' | 'clients' | 'lease'>;
+
 export class LeaseRenewal implements PeerStreamEvents, LeaseListener {
-  readonly #context: MemberContext;
+  readonly #context: Context;
   readonly #target: DialTarget;
   readonly #key: number;
   readonly #watch: LearnerWatch;
@@ -28,7 +31,7 @@ export class LeaseRenewal implements PeerStreamEvents, LeaseListener {
   #isClosed = false;
 
   /** @param key from the master's claim */
-  constructor(context: MemberContext, target: DialTarget, key: number, watch: LearnerWatch) {
+  constructor(context: Context, target: DialTarget, key: number, watch: LearnerWatch) {
     this.#context = context;
     this.#target = target;
     this.#key = key;
@@ -60,13 +63,13 @@ export class LeaseRenewal implements PeerStreamEvents, LeaseListener {
   report(): void {
     const round = this.#round;
     if (round === null || this.#isClosed || this.#stream.isFull) return;
-    const { intake, clock, limits, state } = this.#context;
+    const { clients, clock, limits, state } = this.#context;
     this.#round = null;
     if (state.sessions.crowd.seenMs > this.#crowdMs) this.#stream.sendCrowd();
     this.#crowdMs = state.sessions.crowd.seenMs;
     const sessions = new JuteWriter(256);
     const countMax = Math.floor(limits.leaseReportBytesMax / sessionReportBytes);
-    intake.touchedSessions.take(countMax, (session) => writeSessionReport(sessions, session));
+    clients.touchedSessions.take(countMax, (session) => writeSessionReport(sessions, session));
     const sentMs = Math.floor(clock.monotonicMs());
     const { roundMs } = round;
     this.#stream.sendReport({ roundMs, origin: 0, sentMs, sessions: sessions.written() });

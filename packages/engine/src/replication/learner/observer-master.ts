@@ -3,15 +3,7 @@
  * history, forwards commits to them, and passes the requests of their clients on to the leader as
  * its own.
  */
-import {
-  assert,
-  asZxid,
-  counterOf,
-  epochOf,
-  JuteWriter,
-  makeZxid,
-  type Zxid,
-} from '@meerkat/protocol';
+import { assert, asZxid, counterOf, epochOf, makeZxid, type Zxid } from '@meerkat/protocol';
 import type { TimerListener } from '../../base/ports.ts';
 import type { ListenFailure } from '../../base/role-end-reason.ts';
 import type { QuorumConfig } from '../../quorum/quorum-config.ts';
@@ -20,12 +12,13 @@ import {
   LearnerStage,
   type RequestHandler,
 } from '../learner-master/learner-handler.ts';
-import { LearnerMaster, type LearnerMasterRole } from '../learner-master/learner-master.ts';
-import { learnerRefusal } from '../learner-master/learner-refusal.ts';
-import type { MemberContext } from '../state/member-context.ts';
-import { takesSecretPasswords } from '../state/password-members.ts';
+import {
+  LearnerMaster,
+  type LearnerMasterRole,
+  type MasterContext,
+} from '../learner-master/learner-master.ts';
 import { writeInform } from '../wire/broadcast-packets.ts';
-import type { ReceivedPacket } from '../wire/quorum-packet.ts';
+import type { LeaderLink, ReceivedPacket } from '../wire/quorum-packet.ts';
 import type { SessionReport } from '../wire/session-packets.ts';
 import type { ForwardedWrites } from './forwarded-writes.ts';
 import type { LeaseRenewal } from './lease-renewal.ts';
@@ -33,23 +26,20 @@ import type { ProgressReports } from './progress-reports.ts';
 
 export class ObserverMaster implements LearnerMasterRole, TimerListener {
   readonly requests: RequestHandler = this;
-  readonly #context: MemberContext;
+  readonly #context: MasterContext;
   readonly #epoch: number;
   readonly #forwardedWrites: ForwardedWrites;
   readonly #reports: ProgressReports;
-  /** INFORM packets of this turn, for all observers. */
-  readonly #toObservers = new JuteWriter(16 * 1024);
   readonly master: LearnerMaster;
   /** Observers that are ahead of this follower, and wait for it. */
   readonly #ahead = new Set<LearnerHandler>();
   #timer = 0;
-  /** What the leader was last told by `#reportPublicObserver`. */
-  #hasPublicObserver = false;
 
   /** @param epoch the epoch of the leader */
   constructor(
-    context: MemberContext,
+    context: MasterContext,
     epoch: number,
+    leader: LeaderLink,
     route: ForwardedWrites,
     reports: ProgressReports,
   ) {
@@ -57,11 +47,7 @@ export class ObserverMaster implements LearnerMasterRole, TimerListener {
     this.#epoch = epoch;
     this.#forwardedWrites = route;
     this.#reports = reports;
-    this.master = new LearnerMaster(context, this, {
-      toFollowers: new JuteWriter(1),
-      toObservers: this.#toObservers,
-      unsentBytesMax: context.ensemble.observerMasterBytesMax,
-    });
+    this.master = new LearnerMaster(context, this, leader);
   }
 
   /** The first zxid of the epoch: NEWLEADER and its ACK carry it. */
@@ -120,7 +106,7 @@ export class ObserverMaster implements LearnerMasterRole, TimerListener {
     leader: number | null,
   ): void {
     if (this.master.learners.length > 0)
-      writeInform(this.#toObservers, block, start, end, zxid, leader);
+      writeInform(this.master.buffers.toObservers, block, start, end, zxid, leader);
     for (const link of this.#ahead) {
       if (link.peerLastZxid <= zxid) this.#synchronise(link);
     }
@@ -133,11 +119,6 @@ export class ObserverMaster implements LearnerMasterRole, TimerListener {
 
   onPacketsHandled(): void {}
 
-  awaitsPasswords(link: LearnerHandler): boolean {
-    this.#reportPublicObserver();
-    return !takesSecretPasswords(link) && !this.#context.state.passwords.areAllPublic;
-  }
-
   onDisconnected(link: LearnerHandler): void {
     this.#ahead.delete(link);
   }
@@ -145,9 +126,8 @@ export class ObserverMaster implements LearnerMasterRole, TimerListener {
   onHello(link: LearnerHandler): string | null {
     if (link.type !== 'observer') return 'it is no observer, and this server is not the leader';
     if (this.#reports.isFarBehind) return farBehindText;
-    const refusal =
-      learnerRefusal(this.#context, link, this.master.activeRivalOf(link), false) ??
-      this.#context.trust.refusalOf(link.claim, true);
+    const { trust } = this.#context;
+    const refusal = this.master.refusalOf(link, false) ?? trust.refusalOf(link.claim, true);
     if (refusal !== null) return refusal;
     this.master.replaceOlder(link);
     link.sendEpoch(this.#epoch);
@@ -175,7 +155,7 @@ export class ObserverMaster implements LearnerMasterRole, TimerListener {
   }
 
   touch(_link: LearnerHandler, sessionHi: number, sessionLo: number, timeoutMs: number): void {
-    this.#context.intake.touchedSessions.touch(sessionHi, sessionLo, timeoutMs);
+    this.#context.clients.touchedSessions.touch(sessionHi, sessionLo, timeoutMs);
   }
 
   /** Disconnects an observer whose request would make the leader disconnect this follower. */
@@ -206,23 +186,13 @@ export class ObserverMaster implements LearnerMasterRole, TimerListener {
       // No quorum counts the other transactions beyond this follower's, so they are truncated.
       if (runningClock.ageMs(link.contact.heardMs) >= waitMs) this.#synchronise(link);
     }
-    this.#reportPublicObserver();
-    this.master.resumeWaiting();
+    this.master.onTick(true);
     this.master.disconnectOverdue();
     for (const link of this.master.learners) {
       if (this.#reports.isFarBehind) this.master.disconnect(link, farBehindText);
       else if (link.stage === LearnerStage.serving) this.master.ping(link, state.lastProcessedZxid);
     }
     this.#context.endTurn();
-  }
-
-  /** The leader knows an observer outside its configuration only in this way. */
-  #reportPublicObserver(): void {
-    const hasOne = this.master.learners.some(
-      (link) => link.stage >= LearnerStage.promised && !takesSecretPasswords(link),
-    );
-    if (hasOne !== this.#hasPublicObserver) this.#forwardedWrites.reportPublicObserver(hasOne);
-    this.#hasPublicObserver = hasOne;
   }
 
   #synchronise(link: LearnerHandler): void {

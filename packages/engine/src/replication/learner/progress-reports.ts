@@ -8,15 +8,18 @@
  * waiting behind the data. After `syncLimit`, the learner is *far behind*, and keeps no clients
  * until a sync is answered in time. That covers what a lease does not: paused clients.
  */
+
 import { assert } from '@meerkat/protocol';
-import { dependsOnLeader } from '../liveness/session-lease.ts';
-import type { MemberContext } from '../state/member-context.ts';
+import type { Needs } from '../state/needs.ts';
+import { PacketType } from '../wire/packet-types.ts';
+import { type LeaderLink, writeBarePacket } from '../wire/quorum-packet.ts';
 import type { ForwardedWrites } from './forwarded-writes.ts';
 
+type Context = Needs<'storage' | 'clients' | 'lease'>;
+
 export class ProgressReports {
-  /** Whether the leader understands reports. */
-  isAllowed = false;
-  readonly #context: MemberContext;
+  readonly #context: Context;
+  readonly #link: LeaderLink;
   readonly #route: ForwardedWrites;
   readonly #broadcast: { readonly isCatchingUp: boolean };
   #timer = 0;
@@ -28,11 +31,13 @@ export class ProgressReports {
   #isFarBehind = false;
 
   constructor(
-    context: MemberContext,
+    context: Context,
+    link: LeaderLink,
     route: ForwardedWrites,
     broadcast: { isCatchingUp: boolean },
   ) {
     this.#context = context;
+    this.#link = link;
     this.#route = route;
     this.#broadcast = broadcast;
   }
@@ -58,26 +63,26 @@ export class ProgressReports {
 
   /** Reports progress that no answer or ACK shows. A member whose disk hangs reports nothing. */
   onTimer(): void {
-    const { storage, timeouts, clock, lease, intake } = this.#context;
-    const [{ isServing }, { isCatchingUp }] = [intake, this.#broadcast];
+    const { storage, timeouts, clock, lease, clients } = this.#context;
+    const [{ isServing }, { isCatchingUp }] = [clients, this.#broadcast];
     this.#timer = clock.startTimer(timeouts.pingMs, this, 0);
     // A small file takes several syncs, and shows no progress in between.
     const { isBusy, busyMs } = storage.files;
     if (isBusy && busyMs < timeouts.syncLimitMs) this.onProgress();
     const isDiskWorking = (storage.log?.busyMs ?? 0) <= timeouts.pingMs;
     const isShown = isServing && this.#isPinged && !isCatchingUp && !storage.log?.isPaused;
-    const isDue = this.isAllowed && this.#hasProgressed && !isShown && isDiskWorking;
+    const isDue = this.#link.runsMeerkat && this.#hasProgressed && !isShown && isDiskWorking;
     this.#hasProgressed = false;
     // The first PING follows UPTODATE.
     this.#isPinged = !isServing;
     assert(isServing || this.#behindMs === null, 'only a learner with clients sends a sync');
-    if (isDue) this.#route.reportProgress();
+    if (isDue) writeBarePacket(this.#link.outbox, PacketType.progress, 0);
     if (isDue && isServing && this.#behindMs === null) this.#sendSync(lease.pingedMs);
     if (this.#isSyncLate && !this.#isFarBehind) {
       this.#isFarBehind = true;
       this.#context.notice('far behind', null, farBehindText);
     }
-    if (this.#isFarBehind) this.#closeClients();
+    if (this.#isFarBehind) clients.closeDependent('the member is far behind its leader');
     if (isDue || this.isFarBehind) this.#context.endTurn();
   }
 
@@ -94,14 +99,6 @@ export class ProgressReports {
       this.#behindMs = null;
       this.#isFarBehind = false;
     });
-  }
-
-  #closeClients(): void {
-    const { intake } = this.#context;
-    for (const connection of Array.from(intake.connections.all())) {
-      if (dependsOnLeader(connection))
-        intake.close(connection, 'the member is far behind its leader');
-    }
   }
 }
 

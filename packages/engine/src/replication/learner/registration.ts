@@ -1,15 +1,22 @@
 /** A learner's two packets before the history (`Learner.registerWithLeader`). */
+
 import { asZxid, counterOf } from '@meerkat/protocol';
 import { isVoter } from '../../quorum/quorum-config.ts';
 import type { TreeDigest } from '../../transactions/transaction-bytes.ts';
-import type { MemberContext } from '../state/member-context.ts';
+import type { Needs } from '../state/needs.ts';
+import { plainLearner } from '../wire/additions.ts';
 import { schemeList } from '../wire/scheme-list.ts';
 import { type AckEpoch, type LearnerInfo, zabVersion } from '../wire/sync-packets.ts';
 
+type Context = Needs<
+  'epochs' | 'lastZxid' | 'recent' | 'state' | 'view' | 'backoff' | 'trust' | 'extensions'
+>;
+
 /** Returns FOLLOWERINFO or OBSERVERINFO. */
-export function learnerInfoOf(context: MemberContext, isObserver: boolean): LearnerInfo {
-  const { ensemble, epochs, view, state, backoff, config, trust } = context;
-  const takesKeeperWrites = config.keeperExtensions;
+export function learnerInfoOf(context: Context, isObserver: boolean): LearnerInfo {
+  const { ensemble, epochs, view, state, backoff, trust, extensions } = context;
+  const capabilities = { ...plainLearner, commitsEarly: ensemble.earlyCommits };
+  for (const { inLearnerInfo } of extensions) Object.assign(capabilities, inLearnerInfo);
   return {
     sid: ensemble.myId,
     type: isObserver ? 'observer' : 'participant',
@@ -19,11 +26,7 @@ export function learnerInfoOf(context: MemberContext, isObserver: boolean): Lear
     schemes: schemeList(state),
     addition: {
       claim: trust.claim,
-      capabilities: {
-        takesKeeperWrites,
-        commitsEarly: ensemble.earlyCommits,
-        takesSecretPasswords: !config.publicSessionPasswords,
-      },
+      capabilities,
       priority: ensemble.leaderPriority,
       neededZxid: backoff.isActive ? backoff.neededZxid(context.lastZxid) : undefined,
     },
@@ -31,7 +34,7 @@ export function learnerInfoOf(context: MemberContext, isObserver: boolean): Lear
 }
 
 /** @param isNew whether the epoch was accepted just now. Counted twice, it could get two leaders */
-export function ackEpochOf(context: MemberContext, isNew: boolean): AckEpoch {
+export function ackEpochOf(context: Context, isNew: boolean): AckEpoch {
   const { config, epochs, lastZxid, view, ensemble } = context;
   // A voter whose history ends at the start of its epoch has everything that the epoch began with.
   // A Java leader whose last transaction is older would take that for a longer history and refuse
@@ -51,7 +54,7 @@ export const snapshotRequest: AckEpoch = { lastZxid: asZxid(-1), currentEpoch: -
  * The digest at the end of a history. A proposal has its own, which is compared with the tree when
  * it is applied. Null if its leader has logged none.
  */
-function lastDigestOf({ recent, state }: MemberContext): TreeDigest | null {
+function lastDigestOf({ recent, state }: Context): TreeDigest | null {
   const digest = recent.proposedDigest;
   if (digest === 'unknown') return state.tree.digest;
   return digest === 'off' ? null : digest;

@@ -17,8 +17,11 @@
  * A Meerkat leader compares each digest with its own tree, and steps down instead of committing a
  * wrong one. ZooKeeper goes on, and predicts correctly again once it has no transaction pending.
  */
+
 import { asZxid, epochOf, formatZxid } from '@meerkat/protocol';
-import type { MemberContext } from '../state/member-context.ts';
+import type { Needs } from '../state/needs.ts';
+
+type Context = Needs<'state' | 'applier' | 'voters' | 'contradicted'>;
 
 /** A learner that has taken its leader's history. */
 export interface CheckedLearner {
@@ -28,14 +31,14 @@ export interface CheckedLearner {
 }
 
 export class TreeCheck {
-  readonly #context: MemberContext;
+  readonly #context: Context;
   readonly #leader: number;
   /** The first transaction of the last difference, and when it was found. */
   #difference = { zxid: 0, sinceMs: 0 };
   /** The version of the root's ACL when the learner began to serve. */
   #rootAversion = 0;
 
-  constructor(context: MemberContext, leader: number) {
+  constructor(context: Context, leader: number) {
     this.#context = context;
     this.#leader = leader;
   }

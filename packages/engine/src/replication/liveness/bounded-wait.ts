@@ -6,7 +6,7 @@ export class BoundedWait {
   #cancel: (() => void) | null = null;
 
   /** Begins the wait unless it has begun. Returns false from `limitMs` later on. */
-  continues(member: MemberServices, limitMs: number): boolean {
+  continues(member: Pick<MemberServices, 'clock' | 'endTurn'>, limitMs: number): boolean {
     if (this.state !== 'idle') return this.state === 'waiting';
     const onTimer = (): void => {
       this.state = 'overdue';

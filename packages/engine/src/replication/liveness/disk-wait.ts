@@ -13,7 +13,8 @@ import type { JoinTimeout } from './join-timeout.ts';
 import type { LearnerContact } from './learner-contact.ts';
 import type { MemberServices } from './member-services.ts';
 
-type DiskContext = MemberServices & { readonly joinTimeout: JoinTimeout };
+type Services = 'clock' | 'runningClock' | 'limits' | 'storage' | 'trust' | 'view';
+type DiskContext = Pick<MemberServices, Services> & { readonly joinTimeout: JoinTimeout };
 type Learner = { readonly sid: number; readonly contact: LearnerContact };
 type Master = { readonly learners: readonly Learner[] };
 

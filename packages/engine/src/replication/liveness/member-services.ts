@@ -4,7 +4,6 @@ import type { Clock } from '../../base/ports.ts';
 import type { ReplicaConfig } from '../../base/replica-config.ts';
 import type { ReplicaStorage } from '../../database/replica-storage.ts';
 import type { QuorumView } from '../../quorum/quorum-view.ts';
-import type { ClientIntake } from '../../requests/client-intake.ts';
 import type { HeardVoters } from '../trust/heard-voters.ts';
 import type { Trust } from '../trust/trust.ts';
 import type { RunningClock } from './running-clock.ts';
@@ -22,7 +21,7 @@ export interface MemberServices {
   readonly timeouts: Timeouts;
   readonly clock: Clock;
   readonly runningClock: RunningClock;
-  readonly intake: ClientIntake;
+  readonly ownAddress: string;
   readonly storage: ReplicaStorage;
   readonly view: QuorumView;
   readonly voters: HeardVoters;

@@ -12,14 +12,11 @@ import {
 } from '../../base/ports.ts';
 import type { ReplicaConfig } from '../../base/replica-config.ts';
 import type { MemberFailure, RoleEndReason, StuckDisk } from '../../base/role-end-reason.ts';
-import type { Summary } from '../../base/summary.ts';
 import type { Database } from '../../database/database.ts';
 import type { ReplicaEvents } from '../../database/replica-events.ts';
 import type { ReplicaStorage } from '../../database/replica-storage.ts';
 import { formatQuorumConfig, type QuorumConfig } from '../../quorum/quorum-config.ts';
 import type { QuorumView } from '../../quorum/quorum-view.ts';
-import type { ClientIntake } from '../../requests/client-intake.ts';
-import type { LeaderDuties } from '../../requests/leader-duties.ts';
 import {
   type HistoryIdentity,
   type HistoryRecord,
@@ -28,7 +25,7 @@ import {
 } from '../../storage/index.ts';
 import type { ReplicaState } from '../../transactions/replica-state.ts';
 import type { TransactionApplier } from '../../transactions/transaction-applier.ts';
-import { timeIn } from '../../transactions/transaction-bytes.ts';
+import { type ClientParts, ClientService } from '../clients/client-service.ts';
 import { Backoff } from '../liveness/backoff.ts';
 import { type Deadline, diskDeadline } from '../liveness/deadlines.ts';
 import { JoinTimeout } from '../liveness/join-timeout.ts';
@@ -38,28 +35,23 @@ import {
   memberTimers,
 } from '../liveness/member-services.ts';
 import { RunningClock } from '../liveness/running-clock.ts';
-import { SessionLease } from '../liveness/session-lease.ts';
 import { type Timeouts, timeoutsOf } from '../liveness/timeouts.ts';
 import { HeardVoters } from '../trust/heard-voters.ts';
 import { Trust } from '../trust/trust.ts';
 import type { LearnerHandlerLimits } from '../wire/packet-reader.ts';
-import { ElectionHold } from './election-hold.ts';
 import { EpochStore } from './epoch-store.ts';
-import { KeeperMembers } from './keeper-members.ts';
+import type { Extension } from './extension.ts';
 import { MemberCounters } from './member-counters.ts';
 import { Membership, type MembershipChange } from './membership.ts';
-import { PasswordMembers } from './password-members.ts';
 import { Preference } from './preference.ts';
 import { RecentTransactions } from './recent-transactions.ts';
 
 /** State and services that all roles of a member share. Outlives each role. */
 export class MemberContext implements MemberServices {
   readonly state: ReplicaState;
-  readonly intake: ClientIntake;
   readonly applier: TransactionApplier;
   readonly database: Database;
   readonly storage: ReplicaStorage;
-  readonly duties: LeaderDuties;
   readonly config: ReplicaConfig;
   readonly ensemble: EnsembleConfig;
   /** The limits of `ensemble`, with the defaults of those that it leaves out. */
@@ -73,12 +65,11 @@ export class MemberContext implements MemberServices {
   readonly epochs: EpochStore;
   readonly voters: HeardVoters = new HeardVoters(this);
   readonly trust: Trust;
-  readonly lease: SessionLease = new SessionLease(this);
-  readonly hold: ElectionHold = new ElectionHold(this);
+  readonly clients: ClientService;
+  readonly lease: ClientService['lease'];
+  readonly extensions: Extension[] = [];
   readonly joinTimeout: JoinTimeout = new JoinTimeout(this);
   readonly backoff: Backoff = new Backoff(this);
-  readonly keeperMembers: KeeperMembers = new KeeperMembers(this);
-  readonly passwordMembers: PasswordMembers = new PasswordMembers(this);
   readonly preference: Preference;
   readonly recent: RecentTransactions;
   readonly packetLimits: LearnerHandlerLimits;
@@ -110,11 +101,11 @@ export class MemberContext implements MemberServices {
     this.disk = ports.disk;
     this.random = ports.random;
     this.state = state;
-    this.intake = parts.intake;
     this.applier = parts.applier;
     this.database = parts.database;
     this.storage = parts.storage;
-    this.duties = parts.duties;
+    this.clients = new ClientService(this, parts);
+    this.lease = this.clients.lease;
     this.epochs = new EpochStore(ports.disk);
     this.recent = new RecentTransactions(
       ensemble.commitLogCount,
@@ -148,7 +139,6 @@ export class MemberContext implements MemberServices {
       },
       putBeforeLog: () => this.putBeforeLog(),
     });
-    state.offersKeeperWrites = () => this.keeperMembers.hasAllVoters;
   }
 
   /** The configurations that count for quorums. Changes with reconfigurations. */
@@ -175,17 +165,17 @@ export class MemberContext implements MemberServices {
    * @returns false if the tree contradicts their digests, so that the files have to be loaded again
    */
   applyProposals(zxidMax: number = Infinity): boolean {
-    const { recent, applier, hold } = this;
+    const { recent, applier, clients } = this;
     if (recent.outstandingCount === 0) return true;
-    assert(!this.intake.isServing, 'no client sees the proposals of an earlier role');
+    assert(!clients.isServing, 'no client sees the proposals of an earlier role');
     assert(this.isSettled, 'the proposals of an earlier role are durable', this.durableZxid);
     while (recent.outstandingCount > 0 && recent.zxidOf(recent.committedEnd) <= zxidMax) {
       const number = recent.committedEnd;
       const block = recent.blockOf(number);
       const [start, end] = [recent.bodyStart(number), recent.bodyEnd(number)];
       recent.commitNext();
-      if (hold.route === null) applier.apply(block, start, end, null);
-      else hold.route.apply(block, start, end);
+      if (clients.heldRoute === null) applier.apply(block, start, end, null);
+      else clients.heldRoute.apply(block, start, end);
     }
     // A reconfiguration among them need not be in force.
     this.writeConfigNode();
@@ -274,15 +264,6 @@ export class MemberContext implements MemberServices {
     return { address: this.ownAddress, owner: this.ensemble.myId, durableZxids };
   }
 
-  /**
-   * Adds the age of the transaction at `start` to a summary. Leaves out the history that a learner
-   * copies and, like Java, negative ages, which come from different clocks.
-   */
-  countAge(summary: Summary, bytes: Uint8Array, start: number): void {
-    const ageMs = this.intake.clock.wallMs - timeIn(bytes, start);
-    if (ageMs >= 0 && this.intake.isServing) summary.add(ageMs);
-  }
-
   /** Reports an event that deserves a log line. */
   notice(kind: string, peer: number | null, text: string): void {
     this.events?.onEnsembleNotice(kind, peer, text);
@@ -330,7 +311,7 @@ export class MemberContext implements MemberServices {
 
   /** Prepares the tree for a role: it has no pending changes, and the configuration in force. */
   settleTree(): void {
-    assert(!this.intake.isServing || this.intake.isReadOnly, 'no write is prepared meanwhile');
+    assert(!this.clients.isServing || this.clients.isReadOnly, 'no write is prepared meanwhile');
     this.state.outstanding.clear();
     this.writeConfigNode();
   }
@@ -338,10 +319,8 @@ export class MemberContext implements MemberServices {
 
 /** The parts of a replica that a member is created from. */
 export interface MemberParts
-  extends Pick<
-    MemberContext,
-    'state' | 'intake' | 'applier' | 'database' | 'storage' | 'duties' | 'endTurn'
-  > {
+  extends ClientParts,
+    Pick<MemberContext, 'state' | 'applier' | 'database' | 'storage' | 'endTurn'> {
   readonly ports: Ports;
   readonly events: ReplicaEvents;
 }

@@ -3,7 +3,11 @@
  * JSON object with the claim, so a member that does not know a field ignores it.
  */
 import type { JuteReader, JuteWriter } from '@meerkat/protocol';
-import { type PasswordState, passwordStateIn } from '../../sessions/session-passwords.ts';
+import {
+  onlyPublic,
+  type PasswordState,
+  passwordStateIn,
+} from '../../sessions/session-passwords.ts';
 import {
   type ClaimFields,
   claimIn,
@@ -37,6 +41,22 @@ export interface LeaderCapabilities {
   /** `PasswordMembers.expectedMs`; absent for 0. */
   readonly publicLearnerMs: number | undefined;
 }
+
+/** The capabilities of a master without extensions, in the order in which a CLAIM has them. */
+export const plainLeader: LeaderCapabilities = {
+  keeperMembers: undefined,
+  logsMoves: false,
+  leaseKey: undefined,
+  passwords: onlyPublic,
+  passwordChangeMs: undefined,
+  publicLearnerMs: undefined,
+};
+
+export const plainLearner: LearnerCapabilities = {
+  takesKeeperWrites: false,
+  commitsEarly: false,
+  takesSecretPasswords: false,
+};
 
 /** The end of FOLLOWERINFO or OBSERVERINFO. */
 export interface LearnerAddition {

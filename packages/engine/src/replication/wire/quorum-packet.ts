@@ -22,6 +22,14 @@ export interface ReceivedPacket {
   isCut: boolean;
 }
 
+/** A learner's end of the connection to its leader or observer master. */
+export interface LeaderLink {
+  /** The packets to send at the end of the turn. */
+  readonly outbox: JuteWriter;
+  /** Whether the other end has sent a CLAIM, and so understands more than ZooKeeper's packets. */
+  runsMeerkat: boolean;
+}
+
 /**
  * Reads the ids of packets. Caches those of the last packet, because most clients have only their
  * address as identity.

@@ -1,6 +1,6 @@
 import type { Notification } from '../../election/index.ts';
-import type { MemberServices } from '../liveness/member-services.ts';
-import type { LearnerAddition } from '../wire/additions.ts';
+import type { JoiningLearner as Learner } from '../state/extension.ts';
+import type { Needs } from '../state/needs.ts';
 import { parseClaimFields } from '../wire/history-claim.ts';
 
 /**
@@ -80,10 +80,4 @@ export function takesSecretPasswords({ addition }: Learner): boolean {
   return addition?.capabilities.takesSecretPasswords === true;
 }
 
-type Context = Pick<MemberServices, 'config' | 'ensemble' | 'timeouts' | 'view'>;
-
-interface Learner {
-  readonly sid: number;
-  readonly addition: LearnerAddition | null;
-  readonly hasPublicObserver: boolean;
-}
+type Context = Needs<'view'>;

@@ -3,15 +3,24 @@
  * `ReadOnlyZooKeeperServer.java`), when a member has been looking for a leader for a while.
  */
 import { assert } from '@meerkat/protocol';
-import { ReadOnlyRoute } from '../requests/writes/read-only-route.ts';
-import type { MemberContext } from './state/member-context.ts';
+import type { ClientIntake } from '../../requests/client-intake.ts';
+import type { LeaderDuties } from '../../requests/leader-duties.ts';
+import { ReadOnlyRoute } from '../../requests/writes/read-only-route.ts';
+import type { MemberServices } from '../liveness/member-services.ts';
+import type { ElectionHold as Hold } from './election-hold.ts';
 
 export class ReadOnlyMode {
-  readonly #context: MemberContext;
+  readonly #context: MemberServices;
+  readonly #intake: ClientIntake;
+  readonly #duties: LeaderDuties;
+  readonly #hold: Hold;
   #state: 'off' | 'waiting' | 'active' = 'off';
 
-  constructor(context: MemberContext) {
+  constructor(context: MemberServices, intake: ClientIntake, duties: LeaderDuties, hold: Hold) {
     this.#context = context;
+    this.#intake = intake;
+    this.#duties = duties;
+    this.#hold = hold;
   }
 
   /** Starts the wait for a leader. Read-only mode begins when it takes too long. */
@@ -30,33 +39,26 @@ export class ReadOnlyMode {
 
   /** Ends read-only mode and closes its connections. */
   stop(): void {
-    const [{ runningClock, duties, intake }, state] = [this.#context, this.#state];
+    const state = this.#state;
     this.#state = 'off';
-    if (state === 'waiting') runningClock.stop();
+    if (state === 'waiting') this.#context.runningClock.stop();
     if (state !== 'active') return;
-    duties.stop();
-    intake.stopServing();
+    this.#duties.stop();
+    this.#intake.stopServing();
   }
 
   /** Begins read-only mode: no leader was found in time. */
   #begin(): void {
-    const { runningClock, duties, intake } = this.#context;
-    runningClock.stop();
+    const [context, intake] = [this.#context, this.#intake];
+    context.runningClock.stop();
     this.#state = 'active';
-    this.#context.hold.abandon('notServing');
-    assert(
-      !intake.isServing && !intake.isHolding,
-      'read-only mode begins without a role or a hold',
-    );
+    this.#hold.abandon('notServing');
+    assert(!intake.isServing && !intake.isHolding, 'read-only mode has no role and no hold');
     intake.usePipeline(new ReadOnlyRoute());
     intake.isServing = true;
-    duties.startForLocalSessions();
-    this.#context.notice(
-      'read-only',
-      null,
-      'no leader was found, so only read-only clients are served',
-    );
-    this.#context.endTurn();
+    this.#duties.startForLocalSessions();
+    context.notice('read-only', null, 'no leader was found, so only read-only clients are served');
+    context.endTurn();
   }
 
   /**

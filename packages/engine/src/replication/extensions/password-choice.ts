@@ -1,12 +1,16 @@
 /** Decides, as the leader, whether session passwords are public (`session-passwords.ts`). */
-import { type LearnerHandler, LearnerStage } from '../learner-master/learner-handler.ts';
-import type { LearnerMaster } from '../learner-master/learner-master.ts';
-import type { MemberContext } from '../state/member-context.ts';
-import { takesSecretPasswords } from '../state/password-members.ts';
+
+import { LearnerStage } from '../learner-master/learner-handler.ts';
+import type { JoiningLearner, Master } from '../state/extension.ts';
+import type { Needs } from '../state/needs.ts';
+import { type PasswordMembers, takesSecretPasswords } from './password-members.ts';
+
+type Context = Needs<'state' | 'view' | 'lease'>;
 
 export class PasswordChoice {
-  readonly #context: MemberContext;
-  readonly #master: LearnerMaster;
+  readonly #context: Context;
+  readonly #members: PasswordMembers;
+  readonly #master: Master;
   /**
    * The blocked members as of the last timer. Their links have been closed since, so they do not
    * get the new secret.
@@ -17,12 +21,13 @@ export class PasswordChoice {
   /** `SessionLease.pingedMs` as of the last timer. It stands still without a quorum. */
   #pingedMs: number | null = null;
 
-  constructor(context: MemberContext, master: LearnerMaster) {
+  constructor(context: Context, members: PasswordMembers, master: Master) {
     this.#context = context;
+    this.#members = members;
     this.#master = master;
     const { secret, removedCount, isPublic } = context.state.passwords.state;
     // An earlier leader may have given up on a dead member, whose last vote this one remembers.
-    if (!isPublic) context.passwordMembers.forgetPublic();
+    if (!isPublic) members.forgetPublic();
     this.#removedCount = secret === null ? this.#countRemoved() : removedCount;
   }
 
@@ -54,7 +59,7 @@ export class PasswordChoice {
    * Whether a learner has to wait until the clients have public passwords. It does not if the
    * quorum needs it: no client would get one then, and all would lose their sessions.
    */
-  holdsBack(link: LearnerHandler): boolean {
+  holdsBack(link: JoiningLearner): boolean {
     const { state, view, ensemble } = this.#context;
     this.update();
     if (takesSecretPasswords(link) || state.passwords.areAllPublic) return false;
@@ -66,7 +71,7 @@ export class PasswordChoice {
 
   /** @param servedMs the time of service since the last call that had any */
   #choose(servedMs: number): void {
-    const { state, passwordMembers } = this.#context;
+    const [{ state }, passwordMembers] = [this.#context, this.#members];
     const { passwords } = state;
     const announced = () => [passwords.state, passwords.leftMs, passwordMembers.expectedMs];
     const before = announced();

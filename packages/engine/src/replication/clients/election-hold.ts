@@ -38,19 +38,20 @@ import { assert } from '@meerkat/protocol';
 import type { TimerListener } from '../../base/ports.ts';
 import { type ClientConnection, ConnectionPhase } from '../../connections/client-connection.ts';
 import type { HoldEndReason, ReplicaEvents } from '../../database/replica-events.ts';
+import type { ClientIntake } from '../../requests/client-intake.ts';
 import type { HandshakeHolder } from '../../requests/session-opening.ts';
 import { HeldRoute } from '../../requests/writes/held-route.ts';
 import type { TransactionApplier } from '../../transactions/transaction-applier.ts';
 import type { MemberServices } from '../liveness/member-services.ts';
-import type { SessionLease } from '../liveness/session-lease.ts';
-import type { MemberCounters } from './member-counters.ts';
+import type { SessionLease } from './session-lease.ts';
 
-interface HoldContext extends MemberServices {
+export interface HoldContext extends MemberServices {
   readonly applier: TransactionApplier;
-  readonly lease: SessionLease;
-  readonly counters: MemberCounters;
+  readonly counters: { connectionsKept: number; connectionsNotKept: Record<HoldEndReason, number> };
   readonly events: ReplicaEvents['ensemble'];
 }
+
+type Service = { readonly lease: SessionLease; readonly areMovesLogged: boolean };
 
 /** A running hold. */
 interface Hold {
@@ -62,9 +63,9 @@ interface Hold {
 }
 
 export class ElectionHold implements HandshakeHolder, TimerListener {
-  /** Whether the leader of the present role logs the moves of sessions. */
-  areMovesLogged = false;
   readonly #context: HoldContext;
+  readonly #intake: ClientIntake;
+  readonly #service: Service;
   readonly #handshakes = new Set<ClientConnection>();
   #hold: Hold | null = null;
   /** The start of the last hold. Handshakes can wait longer than it lasts. */
@@ -74,13 +75,10 @@ export class ElectionHold implements HandshakeHolder, TimerListener {
   #dueMs = Number.POSITIVE_INFINITY;
   #timer = 0;
 
-  constructor(context: HoldContext) {
+  constructor(context: HoldContext, intake: ClientIntake, service: Service) {
     this.#context = context;
-  }
-
-  /** The longest hold, ms. With 0, members behave like ZooKeeper's. */
-  get limitMs(): number {
-    return this.#context.ensemble.electionHoldMs;
+    this.#intake = intake;
+    this.#service = service;
   }
 
   /** Applies transactions during a hold; null at other times. */
@@ -90,11 +88,11 @@ export class ElectionHold implements HandshakeHolder, TimerListener {
 
   /** Stops serving. Holds the connections for which that is safe, and closes the others. */
   begin(): void {
-    const { intake, applier, clock, view, lease } = this.#context;
-    lease.end();
+    const [{ applier, clock, view, ensemble }, intake] = [this.#context, this.#intake];
+    this.#service.lease.end();
     assert(intake.isHolding === (this.#hold !== null), 'connections are held exactly in a hold');
     if (this.#hold !== null) return;
-    if (this.limitMs === 0 || !intake.isServing) return intake.stopServing();
+    if (ensemble.electionHoldMs === 0 || !intake.isServing) return intake.stopServing();
     intake.replies.flush();
     this.#sinceMs = clock.monotonicMs();
     const route = new HeldRoute(applier, intake);
@@ -108,7 +106,7 @@ export class ElectionHold implements HandshakeHolder, TimerListener {
       if (reason === null) hold.held.add(connection);
       else this.#count(hold, reason);
     }
-    assert(this.areMovesLogged || hold.held.size === 0, 'a hold needs logged moves (rule 3)');
+    assert(this.#service.areMovesLogged || hold.held.size === 0, 'moves are logged (rule 3)');
     this.#hold = hold;
     intake.hold(hold.held, route);
     this.#close('timeout');
@@ -118,7 +116,7 @@ export class ElectionHold implements HandshakeHolder, TimerListener {
   take(connection: ClientConnection, sizeBytes: number): boolean {
     const { heldHandshakesMax, heldHandshakeBytesMax } = this.#context.limits;
     const hasRoom = this.#handshakes.size < heldHandshakesMax && sizeBytes <= heldHandshakeBytesMax;
-    assert(this.#context.intake.opening.holder === this, 'handshakes wait only in a hold');
+    assert(this.#intake.opening.holder === this, 'handshakes wait only in a hold');
     if (!hasRoom || !this.#keepHandshake(connection)) return false;
     this.#handshakes.add(connection);
     return true;
@@ -134,17 +132,14 @@ export class ElectionHold implements HandshakeHolder, TimerListener {
    * @param isBehindFollower whether it observes through a follower. That one has to refuse the
    *   writes of moved sessions in the leader's place, which ZooKeeper does not do.
    */
-  onServing(
-    { epoch, hasLease }: { readonly epoch: number; readonly hasLease: boolean },
-    isBehindFollower: boolean,
-  ): void {
-    const { intake, view, lease } = this.#context;
+  onServing(epoch: number, hasLease: boolean, isBehindFollower: boolean): void {
+    const [{ view }, { lease }, intake] = [this.#context, this.#service, this.#intake];
     // The timer is late if this process has paused.
     this.#close('timeout');
     lease.begin(hasLease);
     if (epoch !== this.#servedEpoch + 1) this.#close('epoch');
     this.#servedEpoch = epoch;
-    if (isBehindFollower && !this.areMovesLogged) this.#close('leader');
+    if (isBehindFollower && !this.#service.areMovesLogged) this.#close('leader');
     if (view.current.config.version !== this.#hold?.configVersion) this.#close('configuration');
     if (!intake.isServing && this.#hold !== null) this.abandon('notServing');
     if (this.#hold !== null) this.#end(this.#hold);
@@ -161,11 +156,10 @@ export class ElectionHold implements HandshakeHolder, TimerListener {
   }
 
   onTimer(): void {
-    assert(this.#context.intake.opening.holder === this, 'the timer ends with the hold');
+    assert(this.#intake.opening.holder === this, 'the timer ends with the hold');
     this.#dueMs = Number.POSITIVE_INFINITY;
     for (const connection of this.#handshakes) {
-      if (!this.#keepHandshake(connection))
-        this.#context.intake.opening.refuseWithoutLeader(connection);
+      if (!this.#keepHandshake(connection)) this.#intake.opening.refuseWithoutLeader(connection);
     }
     this.#close('timeout');
     this.#context.endTurn();
@@ -176,7 +170,7 @@ export class ElectionHold implements HandshakeHolder, TimerListener {
     if (session === null || connection.phase !== ConnectionPhase.open || connection.awaitsSasl) {
       return 'connecting';
     }
-    if (!this.areMovesLogged) return 'leader';
+    if (!this.#service.areMovesLogged) return 'leader';
     return session.hasMoved || session.closing || connection.isExpiring ? 'session' : null;
   }
 
@@ -190,9 +184,9 @@ export class ElectionHold implements HandshakeHolder, TimerListener {
    * @param atLeastUntilMs replaces an earlier end of the lease
    */
   #keep(connection: ClientConnection, atLeastUntilMs = Number.NEGATIVE_INFINITY): boolean {
-    const { clock, lease } = this.#context;
+    const [{ clock, ensemble }, { lease }] = [this.#context, this.#service];
     const leasedMs = Math.max(lease.serveUntilMs(connection), atLeastUntilMs);
-    const untilMs = Math.min(this.#sinceMs + this.limitMs, leasedMs);
+    const untilMs = Math.min(this.#sinceMs + ensemble.electionHoldMs, leasedMs);
     const leftMs = Math.ceil(untilMs - clock.monotonicMs());
     if (leftMs > 0 && untilMs < this.#dueMs) {
       clock.cancelTimer(this.#timer);
@@ -204,7 +198,7 @@ export class ElectionHold implements HandshakeHolder, TimerListener {
 
   /** Closes all held connections; for `timeout`, those whose time is over. */
   #close(reason: HoldEndReason): void {
-    const [{ intake }, hold] = [this.#context, this.#hold];
+    const [intake, hold] = [this.#intake, this.#hold];
     if (hold === null) return;
     assert(intake.isHolding, 'a held connection closes without its replies (rule 1)');
     for (const connection of hold.held) {
@@ -218,8 +212,8 @@ export class ElectionHold implements HandshakeHolder, TimerListener {
 
   /** Lets all handshakes go on. They are refused unless the member serves. */
   #resumeHandshakes(): void {
-    const [{ intake, clock }, handshakes] = [this.#context, [...this.#handshakes]];
-    clock.cancelTimer(this.#timer);
+    const [intake, handshakes] = [this.#intake, [...this.#handshakes]];
+    this.#context.clock.cancelTimer(this.#timer);
     this.#dueMs = Number.POSITIVE_INFINITY;
     intake.opening.holder = null;
     this.#handshakes.clear();
@@ -227,7 +221,7 @@ export class ElectionHold implements HandshakeHolder, TimerListener {
   }
 
   #end(hold: Hold): void {
-    const { intake, clock, counters, events } = this.#context;
+    const [{ clock, counters, events }, intake] = [this.#context, this.#intake];
     assert(hold === this.#hold, 'a hold ends once');
     assert(intake.isServing || hold.held.size === 0, 'only a member that serves sends (rule 1)');
     this.#hold = null;

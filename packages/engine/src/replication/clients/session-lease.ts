@@ -30,13 +30,15 @@
 import { assert } from '@meerkat/protocol';
 import type { TimerListener } from '../../base/ports.ts';
 import { type ClientConnection, ConnectionPhase } from '../../connections/client-connection.ts';
-import type { MemberServices } from './member-services.ts';
-import { leasedShare, unleasedShare } from './timeouts.ts';
+import type { ClientIntake } from '../../requests/client-intake.ts';
+import type { MemberServices } from '../liveness/member-services.ts';
+import { leasedShare, unleasedShare } from '../liveness/timeouts.ts';
 
 export class SessionLease implements TimerListener {
   /** The leader extends each session by this at least, whatever its timeout. 0 without a leader. */
   leaderShortestMs = 0;
   readonly #context: MemberServices;
+  readonly #intake: ClientIntake;
   #startMs = Number.POSITIVE_INFINITY;
   /** When the leader has last heard this member, as far as its PINGs tell. */
   pingedMs = 0;
@@ -48,8 +50,9 @@ export class SessionLease implements TimerListener {
   readonly #unleasedSinceMs = new WeakMap<ClientConnection, number>();
   #timer = 0;
 
-  constructor(context: MemberServices) {
+  constructor(context: MemberServices, intake: ClientIntake) {
     this.#context = context;
+    this.#intake = intake;
   }
 
   /** Monotonic time, ms; `Infinity` if this member has served last without a lease. */
@@ -75,7 +78,7 @@ export class SessionLease implements TimerListener {
     else if (this.#startMs === Number.POSITIVE_INFINITY) this.#startMs = this.pingedMs;
     this.pingedMs = this.#context.clock.monotonicMs();
     this.#servingSinceMs = this.pingedMs;
-    this.#context.intake.lease = hasLease ? this : null;
+    this.#intake.lease = hasLease ? this : null;
     if (hasLease) this.#checkAfter(0);
   }
 
@@ -106,13 +109,13 @@ export class SessionLease implements TimerListener {
 
   /** Returns the time until the next check, ms. */
   #closeOverdue(): number {
-    const { clock, intake, timeouts } = this.#context;
+    const { clock, timeouts } = this.#context;
     const nowMs = clock.monotonicMs();
     const [ageMs, shortestMs] = [nowMs - this.#startMs, this.#shortestMs];
     if (ageMs < shortestMs) return shortestMs - ageMs;
     // A handshake can arrive at any time.
     let nextMs = timeouts.roundMs / 2;
-    for (const connection of Array.from(intake.connections.all())) {
+    for (const connection of Array.from(this.#intake.connections.all())) {
       const leftMs = this.#closeIfOverdue(connection, nowMs);
       if (leftMs > 0 && isReturning(connection)) this.#refuseIfUnleased(connection, nowMs);
       if (leftMs > 0) nextMs = Math.min(nextMs, leftMs);
@@ -142,10 +145,9 @@ export class SessionLease implements TimerListener {
   }
 
   #close(connection: ClientConnection): void {
-    const { intake } = this.#context;
     this.#closedCount++;
-    intake.replies.forget(connection);
-    intake.close(connection, 'the leader has not confirmed the session in time');
+    this.#intake.replies.forget(connection);
+    this.#intake.close(connection, 'the leader has not confirmed the session in time');
   }
 
   /** Returns for how long after its start a lease covers a connection, ms. */
