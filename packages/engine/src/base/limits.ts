@@ -463,7 +463,7 @@ export interface EnsembleLimits {
   readonly forwardedIdBytesMax: number;
   /**
    * How far a voter's accepted epoch may be ahead of the leader's, so that a new epoch lets the
-   * voter join at once. See `epochsAheadDoublingsMax`.
+   * voter join at once. See `epochsAheadMaxAfter`.
    */
   readonly epochsAheadMax: number;
   /** The last epoch: zxids are exact up to 2^53. ZooKeeper counts up to 2^31. */
@@ -610,12 +610,6 @@ export const namedGapsMax = 20;
 
 /** Size of the file `historyId` with its updates, bytes. Beyond it, the file is written anew. */
 export const historyFileBytesMax: number = 32 * 1024;
-
-/**
- * How often `epochsAheadMax` doubles at most: once for each role that has ended since the leader
- * last served. A voter whose report is confirmed gets the whole bound, an eighth of all epochs.
- */
-export const epochsAheadDoublingsMax = 8;
 
 /**
  * Epochs that a fork skips, so that it is later than the elections that only absent members have

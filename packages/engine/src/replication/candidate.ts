@@ -6,7 +6,7 @@ import { proposalFor } from './missed-proposal.ts';
 import type { Needs } from './state/needs.ts';
 
 type Context = Needs<
-  'view' | 'membership' | 'epochs' | 'lastZxid' | 'trust' | 'backoff' | 'voters' | 'extensions'
+  'membership' | 'epochs' | 'lastZxid' | 'trust' | 'backoff' | 'voters' | 'extensions'
 >;
 
 export function electorConfigOf({ ensemble, view }: Context): ElectorOptions {

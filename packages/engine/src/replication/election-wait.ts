@@ -10,9 +10,7 @@ import type { LeaderWait } from '../base/leader-wait.ts';
 import type { Elector } from '../election/index.ts';
 import type { Needs } from './state/needs.ts';
 
-type Context = Needs<
-  'view' | 'membership' | 'epochs' | 'trust' | 'voters' | 'events' | 'startTimer'
->;
+type Context = Needs<'membership' | 'epochs' | 'trust' | 'voters' | 'events' | 'startTimer'>;
 
 /** The parts of `Member` that describe its wait. */
 interface Waiter extends Pick<LeaderWait, 'phase' | 'leaderId'> {
@@ -22,10 +20,10 @@ interface Waiter extends Pick<LeaderWait, 'phase' | 'leaderId'> {
 
 interface Wait {
   readonly sinceMs: number;
-  /** The number of the last vote before it. */
+  /** The number of the last vote before the wait. */
   readonly voteCount: number;
   timer: number;
-  /** Its duration at its last report, ms. */
+  /** The duration of the wait at its last report, ms. */
   reportedMs: number;
   loggedText: string | null;
 }

@@ -15,11 +15,7 @@ export class JoinAttempts {
     this.#masters = new ObserverMasterChoice(context.random);
   }
 
-  /**
-   * Returns the learner of the next attempt. An observer may join through a follower.
-   *
-   * @param snapshotEpoch see `Learner`
-   */
+  /** Returns the learner of the next attempt. An observer may join through a follower. */
   newLearner(leader: number, isObserver: boolean, snapshotEpoch: number | null = null): Learner {
     const { ensemble, view, joinTimeout, trust } = this.#context;
     // A leader may need a former voter before any follower serves, and only the leader knows what
@@ -52,7 +48,7 @@ export class JoinAttempts {
   }
 }
 
-/** Number of failed roles without a pause between them. */
+/** Number of failed roles without a pause: the end of the last leader, and one failed attempt. */
 const failuresFree = 2;
-/** Half of the first pause, ms. */
+/** Half of the first pause, ms: short beside an election, and long enough against a busy loop. */
 const failurePauseMsMin = 25;

@@ -31,7 +31,7 @@ export interface LearnerState
   readonly isSynchronising: boolean;
 }
 
-/** The part of a member that monitoring reads. It has no state of its own, and changes none. */
+/** The part of a member that monitoring reads, without a state of its own. */
 export abstract class MemberStatus {
   abstract readonly context: MemberContext;
   protected abstract get openState(): OpenState;
@@ -106,7 +106,8 @@ export abstract class MemberStatus {
 
   /** Monotonic time at which this member began to lead, ms; 0 in other roles. */
   get leadingSinceMs(): number {
-    return this.leader?.servingSinceMs ?? 0;
+    const state = this.openState;
+    return state.kind === 'serving' && state.name === 'leading' ? state.sinceMs : 0;
   }
 
   /**
@@ -119,7 +120,7 @@ export abstract class MemberStatus {
 
   /** The learners of this leader. */
   get learners(): readonly LearnerState[] {
-    return (this.leader?.learners ?? []).map(learnerStateOf);
+    return (this.leader?.master.learners ?? []).map(learnerStateOf);
   }
 
   /** The times for which this leader waits for a quorum and its own log; null in other roles. */
@@ -128,8 +129,8 @@ export abstract class MemberStatus {
   }
 
   /** The observers that receive transactions from this leader or follower. */
-  get observers(): Leader['learners'] {
-    const links = this.learner?.observerMaster?.master.learners ?? this.leader?.learners;
+  get observers(): readonly LearnerHandler[] {
+    const links = this.learner?.observerMaster?.master.learners ?? this.leader?.master.learners;
     return (links ?? []).filter((link) => link.type === 'observer' && link.isForwarding);
   }
 

@@ -1,6 +1,7 @@
 /**
- * A replica as a member of an ensemble (`QuorumPeer.java`). It is in one of six states, and only
- * the methods named `become…` change that.
+ * A replica as a member of an ensemble (`QuorumPeer.java`). A member elects (phase 0 of ZAB), and
+ * then runs a `Leader` or a `Learner` (phases 1 to 3) until that role ends. Only the methods named
+ * `become…` change the state.
  *
  * ```text
  *  In state  the member                        and becomes  when
@@ -20,10 +21,9 @@
  * Only in `serving` can clients be served. In the other states their connections are held
  * (`election-hold.ts`), closed or read-only.
  *
- * A vote takes three steps (`#onVote`). It is recorded (`trust/heard-voters.ts`). The candidacy of
- * this member and the weights of all votes are computed again (`trust/standings.ts`), and a new
- * round begins if they have changed. Then the vote is counted. A newer or proposed configuration
- * in a vote changes who the voters are, and so begins a round too.
+ * `#onVote` records a vote (`trust/heard-voters.ts`), and computes this member's candidacy and the
+ * weights of all votes again (`trust/standings.ts`). A new round begins if these or the voters have
+ * changed. Then the vote is counted. While no disk is lost, each voter stands and each vote counts.
  */
 
 import { assert, type Zxid } from '@meerkat/protocol';
@@ -54,12 +54,7 @@ import { memberTimers } from './liveness/member-services.ts';
 import { type MemberState, MemberStatus, type OpenState } from './member-status.ts';
 import { missedProposalIn } from './missed-proposal.ts';
 import { settleHistory } from './settle-history.ts';
-import {
-  MemberContext,
-  type MemberParts,
-  type RoleEvents,
-  type ServingDetail,
-} from './state/member-context.ts';
+import { MemberContext, type MemberParts, type RoleEvents } from './state/member-context.ts';
 import type { MembershipChange } from './state/membership.ts';
 
 export class Member extends MemberStatus implements RoleEvents, TimerListener {
@@ -89,10 +84,7 @@ export class Member extends MemberStatus implements RoleEvents, TimerListener {
     return this.#state.kind === 'closed' ? this.#state.last : this.#state;
   }
 
-  /**
-   * The id of the server that this observer is connected to, the leader or a follower; null in
-   * other roles.
-   */
+  /** The id of the leader or follower that this observer is connected to; null in other roles. */
   get learnerMasterId(): number | null {
     return this.role === 'observing' ? (this.#attempts.masterId ?? this.leaderId) : null;
   }
@@ -151,7 +143,7 @@ export class Member extends MemberStatus implements RoleEvents, TimerListener {
    */
   stepDown(successor: number | null): HandoverRefusal | null {
     if (this.leader === null || this.#onStopped !== null) return 'notLeader';
-    const refusal = this.leader.handOver(successor);
+    const refusal = this.leader.handOver(successor, { code: 'steppedDown' });
     this.context.endTurn();
     return refusal;
   }
@@ -218,12 +210,12 @@ export class Member extends MemberStatus implements RoleEvents, TimerListener {
   }
 
   /** Serves, unless a failure of the disk has closed the member during the role's last step. */
-  onServing(detail: ServingDetail): void {
+  onServing(sync: RoleDetail['sync'], hasLease: boolean): void {
     for (const extension of this.context.extensions) extension.onServing?.();
-    if (this.#state.kind !== 'closed') this.#becomeServing(detail);
+    if (this.#state.kind !== 'closed') this.#becomeServing(sync, hasLease);
   }
 
-  /** See `RoleEvents`: settles the history, then looks for a leader. */
+  /** Settles the history, then looks for a leader. */
   onRoleEnded(reason: RoleEndReason, nextLeader: number | null): void {
     if (this.#state.kind === 'closed') return;
     if (this.#onStopped !== null) return this.close();
@@ -231,7 +223,7 @@ export class Member extends MemberStatus implements RoleEvents, TimerListener {
       this.context;
     const { running } = this;
     assert(running !== null, 'only a running role ends');
-    const isStale = storage.areFilesBehind || this.learner?.isMemoryStale === true;
+    const isStale = storage.areFilesBehind || this.learner?.takeover.isMemoryStale === true;
     // The recovery finds out whether the files are wrong as well.
     const mustReload = isStale || applier.isContradicted;
     const from = this.#state;
@@ -268,7 +260,6 @@ export class Member extends MemberStatus implements RoleEvents, TimerListener {
     });
   }
 
-  /** See `RoleEvents`. */
   onMembersChanged({ before, now, isDifferent }: MembershipChange): void {
     const { recent } = this.context;
     // A transaction that is about to be applied writes the znode itself. Reads that are ordered
@@ -295,7 +286,6 @@ export class Member extends MemberStatus implements RoleEvents, TimerListener {
     this.#beginRound();
   }
 
-  /** See `RoleEvents`. */
   onFatal(exitCode: number, failure: MemberFailure): void {
     this.close();
     this.context.events?.onEnsembleFailed(exitCode, failure);
@@ -331,7 +321,7 @@ export class Member extends MemberStatus implements RoleEvents, TimerListener {
     this.#state = { kind: 'pausing', timer, voteCount: this.context.voters.voteCount };
   }
 
-  /** A pause spares a leader that this member fails to join. It must not delay an election. */
+  /** A pause spares a leader that this member fails to join, but must not delay an election. */
   #endPauseForElection(): void {
     const [state, { clock, voters, view, ensemble }] = [this.#state, this.context];
     if (state.kind !== 'pausing' || !view.isVoter(ensemble.myId)) return;
@@ -406,11 +396,12 @@ export class Member extends MemberStatus implements RoleEvents, TimerListener {
     context.attempt(() => role.start());
   }
 
-  #becomeServing({ epoch, sync, hasLease }: ServingDetail): void {
+  #becomeServing(sync: RoleDetail['sync'], hasLease: boolean): void {
     const { clock, epochs, trust, clients } = this.context;
     assert(this.#state.kind === 'joining', 'a role serves once, after it has joined');
-    assert(epoch === epochs.currentEpoch, 'a member serves in its epoch', epoch);
     const { role, leaderId, sinceMs, electionMs } = this.#state;
+    const { epoch } = role;
+    assert(epoch === epochs.currentEpoch, 'a member serves in its epoch', epoch);
     const syncMs = clock.monotonicMs() - sinceMs;
     const name =
       role instanceof Leader ? 'leading' : isObserver(this.context) ? 'observing' : 'following';
@@ -453,24 +444,20 @@ export class Member extends MemberStatus implements RoleEvents, TimerListener {
     this.#endPauseForElection();
   }
 
-  /**
-   * Records the vote of a voter, and tells those who read the record. None of them begins a round.
-   */
+  /** Records the vote of a voter, and tells its readers. None of these begins a round. */
   #record(sid: number, vote: Notification, list: QuorumConfig | null): void {
     const { voters, joinTimeout, backoff } = this.context;
     const [state, before] = [this.#state, voters.get(sid).vote];
     voters.hearVote(sid, vote, list && quorumVerifierOf(list, null), state.kind === 'electing');
     joinTimeout.onVote(sid, vote, before);
     this.context.runningClock.checkSoon();
-    this.leader?.onVote(sid, vote);
+    this.leader?.handover?.onVote(sid, vote);
     if (state.kind === 'electing')
       backoff.onVote(vote, before, this.#elector.election.electionEpoch);
     assert(this.#state === state, 'the record of a vote changes no state');
   }
 
-  /**
-   * Records news of a voter. Begins a round if that changes a weight or this member's candidacy.
-   */
+  /** Records news of a voter. Begins a round if a weight or this member's candidacy changes. */
   #hear(sid: number, record: () => void): void {
     const { trust, voters } = this.context;
     const [weights, candidacy] = [trust.weights, JSON.stringify(this.#candidateState())];
@@ -501,9 +488,10 @@ export class Member extends MemberStatus implements RoleEvents, TimerListener {
    * Puts a newer configuration from another member's vote in force.
    *
    * A former member that is to join again has its old data, and `server.N` lines without a version.
-   * It adopts no configuration that is older than its tree's, because it and stale voters could
-   * then be a quorum that has long been replaced. If its tree's is its own committed removal, it
-   * puts that in force instead, and its votes tell the voters that have missed the commit.
+   * Such a member adopts no configuration that is older than its tree's, because it and stale
+   * voters could then be a quorum that has long been replaced. If its tree's is its own committed
+   * removal, it puts that in force instead, and its votes tell the voters that have missed the
+   * commit.
    *
    * A removed member may be started long after the others were restored or set up anew. So only
    * members of its own history take its configuration.

@@ -8,7 +8,7 @@ type Context = Needs<'storage' | 'applier' | 'clients'> &
  * loads memory from disk if it has anything else. A member stands for election only with that
  * history [ZOOKEEPER-4712].
  *
- * Its proposals are part of it, but stay out of the tree until a leader confirms them
+ * Logged proposals are part of that history, but stay out of the tree until a leader confirms them
  * (`applyProposals`). So if the next leader lacks them, only the log is cut.
  *
  * @param mustReload whether memory differs from the files by more than unapplied proposals

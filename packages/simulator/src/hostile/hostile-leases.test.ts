@@ -8,7 +8,7 @@ import { assertDisconnected, servingCluster } from '../testing/hostile-scripts.t
 
 function learnersOf({ leader }: ScriptedCluster) {
   // biome-ignore lint/complexity/useLiteralKeys: the role is protected
-  return leader.replica?.member?.['leader']?.learners ?? [];
+  return leader.replica?.member?.['leader']?.master.learners ?? [];
 }
 
 /** Replaces the first packet of a type that arrives from or at member 1 by other bytes. */

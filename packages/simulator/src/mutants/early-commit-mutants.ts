@@ -50,7 +50,7 @@ export const earlyCommitMutants: readonly Mutant[] = [
     detectedBy: { violation: 'an offer counts only stored voters' },
     file: broadcast,
     find: 'offerCommits(): void {\n    if (!this.#mayCommit)',
-    replace: 'offerCommits(): void {\n    if (this.#hasResigned)',
+    replace: 'offerCommits(): void {\n    if (this.hasResigned)',
     choices,
   },
   {
@@ -67,7 +67,7 @@ export const earlyCommitMutants: readonly Mutant[] = [
     fault: 'a follower commits a write before the answer to the sync in front of it',
     detectedBy: { violation: 'members accept the packets of other members' },
     file: broadcast,
-    find: 'this.#requests?.awaitedZxid ?? 0',
+    find: 'this.requests?.awaitedZxid ?? 0',
     replace: 'Infinity',
     choices,
   },

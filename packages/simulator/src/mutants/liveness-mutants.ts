@@ -21,7 +21,7 @@ export const livenessMutants: readonly Mutant[] = [
       test: 'a proxy that accepts in the place of a leader that does not listen yet costs no election',
     },
     file: 'engine/replication/learner/learner.ts',
-    find: "this.#phase === 'registering' && !this.#hasHeard",
+    find: "this.#state === 'registering' && !this.#hasHeard",
     replace: 'false',
     isOfLiveness,
   },
@@ -103,7 +103,7 @@ export const livenessMutants: readonly Mutant[] = [
     },
     file: 'engine/election/fast-leader-election.ts',
     find: 'this.#outputs.linkedServers()',
-    replace: 'this.#outputs.linkedServers().filter((sid) => this.#view.member(sid))',
+    replace: 'this.#outputs.linkedServers().filter((sid) => this.view.member(sid))',
     isOfLiveness,
   },
   {

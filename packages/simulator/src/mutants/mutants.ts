@@ -115,8 +115,8 @@ export const mutants: readonly Mutant[] = [
     fault: 'NEWLEADER is acknowledged before the history is durable',
     detectedBy: { violation: 'an acknowledged transaction is durable' },
     file: 'engine/replication/learner/learner.ts',
-    find: 'context.storage.barrier((error) => {\n      if (this.#phase !== ',
-    replace: '((done) => done(null))((error) => {\n      if (this.#phase !== ',
+    find: 'context.storage.barrier((error) => {\n      if (this.#state !== ',
+    replace: '((done) => done(null))((error) => {\n      if (this.#state !== ',
   },
   {
     name: 'truncated-suffix-kept',
@@ -159,7 +159,7 @@ export const mutants: readonly Mutant[] = [
     detectedBy: { violation: 'a learner serves after its leader' },
     file: 'engine/replication/leader/leader.ts',
     find: 'return this.#serveWhenSynced();',
-    replace: 'return this.#startServing(link), this.#serveWhenSynced();',
+    replace: 'return this.broadcast.startServing(link), this.#serveWhenSynced();',
   },
   {
     name: 'stale-leader-serves',

@@ -83,7 +83,7 @@ export class ClientService {
     this.#hold.begin();
   }
 
-  /** Continues with the held connections, after `serve` or `lead`. See `ElectionHold.onServing`. */
+  /** Continues with the held connections. `master` gives this member its transactions. */
   resume(epoch: number, hasLease: boolean, master: 'self' | 'leader' | 'follower'): void {
     const { localSessionsEnabled } = this.#context.ensemble;
     if (master !== 'self' && localSessionsEnabled) this.#duties.startForLocalSessions();

@@ -1,19 +1,19 @@
 /**
  * Keeps the connections of a member through an election, so that its clients see only a pause.
  *
- * While it holds them, the member runs no new request and sends nothing. It still applies
+ * During a hold, the member runs no new request and sends nothing, but still applies
  * transactions: the proposals that the new leader has too, then the rest of its history. Their
  * events, the replies to pending writes among them (`HeldRoute`), and the reads that waited for
  * these collect in the outboxes. When the member serves again, it sends them, and submits the other
  * writes again.
  *
  * Handshakes wait as long, because a refused client finds no leader elsewhere either, and sleeps.
- * They have had no effect, so they go on whatever happens to the history. Their connections are
+ * A handshake has had no effect, so it goes on whatever happens to the history. Its connection is
  * read meanwhile: a client that has left must not take its session from its next member. After the
  * end of the lease they wait for a round, as at a member that serves (`SessionLease`): the election
  * that follows a silent leader can end just after the shortest lease.
  *
- * This is safe because of six rules:
+ * A hold is safe because of six rules:
  *
  * 1. **Nothing uncommitted is seen.** The outboxes are sent only if the member serves with a
  *    history that extends everything it has applied. A SNAP or a reload closes all connections.
@@ -112,7 +112,6 @@ export class ElectionHold implements HandshakeHolder, TimerListener {
     this.#close('timeout');
   }
 
-  /** See `HandshakeHolder`. */
   take(connection: ClientConnection, sizeBytes: number): boolean {
     const { heldHandshakesMax, heldHandshakeBytesMax } = this.#context.limits;
     const hasRoom = this.#handshakes.size < heldHandshakesMax && sizeBytes <= heldHandshakeBytesMax;
@@ -210,7 +209,7 @@ export class ElectionHold implements HandshakeHolder, TimerListener {
     if (hold.held.size === 0) this.#end(hold);
   }
 
-  /** Lets all handshakes go on. They are refused unless the member serves. */
+  /** Lets all handshakes go on, to be refused unless the member serves. */
   #resumeHandshakes(): void {
     const [intake, handshakes] = [this.#intake, [...this.#handshakes]];
     this.#context.clock.cancelTimer(this.#timer);

@@ -1,23 +1,24 @@
 /**
  * Disconnects a client before its session can expire. A member serves sessions only while it has a
  * *lease*: a time, its *start*, for which it knows that no leader expires a live session of its
- * clients within a session timeout from then. It closes a connection two thirds of the timeout
- * after the start, which leaves the client a third to move.
+ * clients within a session timeout from then. The member closes a connection two thirds of the
+ * timeout after the start, which leaves the client a third to move.
  *
  * The leader begins a *round* at least four times in the shortest session timeout. Each learner
  * answers with a report of its active sessions, and the leader grants it a lease. Three rules make
  * that safe:
  *
- * 1. **This leader waits.** It expires a session only if its member has reported it silent for half
+ * 1. **This leader waits.** A session expires only if its member has reported it silent for half
  *    its timeout, or has reported nothing for the whole timeout (`SessionExpirer`). Client
  *    libraries send a ping after a third.
- * 2. **A later leader waits.** It gives each session its whole timeout, and begins after each round
- *    that a quorum has answered. So no lease starts later than the last such round (`LeaseGrants`).
+ * 2. **A later leader waits.** That leader gives each session its whole timeout, and begins after
+ *    each round that a quorum has answered. So no lease starts later than the last such round
+ *    (`LeaseGrants`).
  * 3. **No clocks are compared.** A lease starts when the learner has sent its report, by its own
  *    clock. A delay only shortens it. The clocks have to run at about the same rate.
  *
- * A timer closes the connections whose lease has ended. It can be late, so the member also looks at
- * the clock before it sends anything to a client (`check`).
+ * A timer closes the connections whose lease has ended. Timers can be late, so the member also
+ * looks at the clock before it sends anything to a client (`check`).
  *
  * A leader has answered the handshake of each connection, so its lease starts no earlier than the
  * connection. A learner has no lease if its master runs ZooKeeper.
@@ -44,7 +45,7 @@ export class SessionLease implements TimerListener {
   pingedMs = 0;
   /** Number of connections that were closed since the last notice. */
   #closedCount = 0;
-  /** When the member has begun to serve. Its first grant may take a while after that. */
+  /** When the member has begun to serve. The first grant may take a while after that. */
   #servingSinceMs = 0;
   /** When each handshake was first seen to wait for the leader after the end of the lease. */
   readonly #unleasedSinceMs = new WeakMap<ClientConnection, number>();
@@ -90,7 +91,7 @@ export class SessionLease implements TimerListener {
   renew(startMs: number): void {
     assert(startMs <= this.#context.clock.monotonicMs(), 'a lease starts in the past', startMs);
     if (this.#timer === 0) return;
-    // After a pause, an old grant may come before the timer. It must not revive an ended lease.
+    // After a pause, an old grant may come before the timer, and must not revive an ended lease.
     this.#closeOverdue();
     this.#startMs = Math.max(this.#startMs, startMs);
   }

@@ -4,6 +4,6 @@ import { KeeperMembers } from './keeper-members.ts';
 import { SecretPasswords } from './secret-passwords.ts';
 
 /** Returns the features that members agree on beside ZAB. No other code of a member names them. */
-export function extensionsOf(context: Needs<'state' | 'view' | 'lease'>): Extension[] {
+export function extensionsOf(context: Needs<'state' | 'lease'>): Extension[] {
   return [new KeeperMembers(context), new SecretPasswords(context)];
 }

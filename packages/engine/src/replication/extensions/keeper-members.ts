@@ -13,10 +13,10 @@ import type { LeaderCapabilities } from '../wire/additions.ts';
  */
 export class KeeperMembers implements Extension {
   readonly inLearnerInfo: { readonly takesKeeperWrites: boolean };
-  readonly #context: Needs<'view'>;
+  readonly #context: Needs<never>;
   #ids: ReadonlySet<number> = new Set();
 
-  constructor(context: Needs<'state' | 'view'>) {
+  constructor(context: Needs<'state'>) {
     this.#context = context;
     this.inLearnerInfo = { takesKeeperWrites: context.config.keeperExtensions };
     // The voters include those of a proposed configuration.

@@ -5,7 +5,7 @@ import type { JoiningLearner, Master } from '../state/extension.ts';
 import type { Needs } from '../state/needs.ts';
 import { type PasswordMembers, takesSecretPasswords } from './password-members.ts';
 
-type Context = Needs<'state' | 'view' | 'lease'>;
+type Context = Needs<'state' | 'lease'>;
 
 export class PasswordChoice {
   readonly #context: Context;

@@ -80,4 +80,4 @@ export function takesSecretPasswords({ addition }: Learner): boolean {
   return addition?.capabilities.takesSecretPasswords === true;
 }
 
-type Context = Needs<'view'>;
+type Context = Needs<never>;

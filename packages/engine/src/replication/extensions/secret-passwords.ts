@@ -10,7 +10,7 @@ import { type LeaderLink, writeBarePacket } from '../wire/quorum-packet.ts';
 import { PasswordChoice } from './password-choice.ts';
 import { PasswordMembers, takesSecretPasswords } from './password-members.ts';
 
-type Context = Needs<'state' | 'view' | 'lease'>;
+type Context = Needs<'state' | 'lease'>;
 
 export class SecretPasswords implements Extension {
   readonly inVote: { readonly takesSecretPasswords: boolean };

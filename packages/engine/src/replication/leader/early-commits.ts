@@ -4,14 +4,14 @@
  * So the leader *offers* it what the leader's own log has, in an EARLYCOMMIT. The follower applies
  * that as it acknowledges it, and skips the COMMITs that follow.
  *
- * A follower can then be ahead of its leader. This is safe because of six rules:
+ * A follower can then be ahead of its leader. That lead is safe because of six rules:
  *
  * 1. **A quorum has the transaction.** An offer counts only the leader's durable log and the
  *    follower's. Another follower's copy could be cut when that one joins again.
  * 2. **An offer is made only where a commit could be.** The follower serves, and the leader has
  *    stored that it has joined (`LeaderHistory`).
- * 3. **It overtakes no other packet.** It ends before a reconfiguration, and before the proposals
- *    that follow an unanswered sync or revalidation.
+ * 3. **An offer overtakes no other packet.** Each one ends before a reconfiguration, and before the
+ *    proposals that follow an unanswered sync or revalidation.
  * 4. **A voter that joins again gets a history with all that it may have committed.** So it waits
  *    until the leader has committed that. If it has kept its files, its log acknowledges the offers
  *    that it has, and voids the others. That also holds if it returns as an observer: it then joins
@@ -35,11 +35,11 @@ import { PacketType } from '../wire/packet-types.ts';
 import { writeBarePacket } from '../wire/quorum-packet.ts';
 import { agreedZxid } from './commit-rule.ts';
 
-type Context = Needs<'durableZxid' | 'view' | 'state' | 'storage' | 'trust'>;
+type Context = Needs<'durableZxid' | 'state' | 'storage' | 'trust'>;
 
 export class EarlyCommits {
   readonly #context: Context;
-  /** The last offer to each voter. It outlives the link, until the voter joins again. */
+  /** The last offer to each voter, which outlives the link until the voter joins again. */
   readonly #offers = new Map<number, Zxid>();
   /** The last proposal that `offer` has considered. */
   #consideredZxid = 0;

@@ -28,6 +28,8 @@ interface Acceptance {
 }
 
 export class EpochAgreement implements NewEpoch {
+  /** The proposed epoch, which may still grow while `isChosen` is false. */
+  epoch = 0;
   readonly #myId: number;
   readonly #admit: (sids: ReadonlySet<number>) => Admission;
   readonly #connected = new Set<number>();
@@ -35,7 +37,6 @@ export class EpochAgreement implements NewEpoch {
   /** By voter: when it has last connected. None for one that has come before the proposal. */
   readonly #arrivals = new Map<number, number>();
   #lastArrival = 0;
-  #epoch = 0;
   #admission: Admission = 'refused';
 
   /**
@@ -47,11 +48,6 @@ export class EpochAgreement implements NewEpoch {
     this.#admit = admit;
   }
 
-  /** The proposed epoch. It may still grow while `isChosen` is false. */
-  get epoch(): number {
-    return this.#epoch;
-  }
-
   /** Whether a quorum has reported its accepted epochs, so that the epoch is final. */
   get isChosen(): boolean {
     return this.#admission !== 'refused';
@@ -61,7 +57,7 @@ export class EpochAgreement implements NewEpoch {
   get isAccepted(): boolean {
     const admission = this.#admissionOfAll;
     if (admission === 'refused') return false;
-    // A part that forks must not begin an epoch that `isFork` does not mark.
+    // A part that forks must not begin an epoch that `isFork` does not report.
     return [...this.#accepted.values()].some(
       ({ arrival }) => this.#admissionOf(this.#boundAt(arrival)) === admission,
     );
@@ -88,10 +84,10 @@ export class EpochAgreement implements NewEpoch {
       this.#arrivals.set(sid, ++this.#lastArrival);
       return;
     }
-    this.#epoch = Math.max(this.#epoch, acceptedEpoch + 1);
+    this.epoch = Math.max(this.epoch, acceptedEpoch + 1);
     this.#connected.add(sid);
     this.#admission = this.#admissionOf(this.#connected);
-    if (this.#admission === 'forks') this.#epoch += forkSkippedEpochs;
+    if (this.#admission === 'forks') this.epoch += forkSkippedEpochs;
   }
 
   /**

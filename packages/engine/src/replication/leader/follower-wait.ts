@@ -1,6 +1,6 @@
 /**
  * Waits until the Java followers have logged the proposals, before the leader ends their links on
- * purpose. They would drop those that still wait for the disk (`java-logs.ts`). A Meerkat follower
+ * purpose. ZooKeeper would drop those that wait for the disk (`java-logs.ts`). A Meerkat follower
  * completes its log by itself.
  */
 

@@ -1,5 +1,5 @@
 /**
- * Passes the leadership to a follower, without an election. The leader has stopped proposing. It
+ * Passes the leadership to a follower, without an election. The leader stops proposing, and
  * waits until a follower owes no acknowledgement and has answered a new PING, and names it to all
  * learners, who then join it as after a reconfiguration. The successor checks the histories of its
  * quorum like any leader, so a wrong choice only causes an election.
@@ -12,11 +12,11 @@ import type { LearnerMaster } from '../learner-master/learner-master.ts';
 import { BoundedWait } from '../liveness/bounded-wait.ts';
 import type { Needs } from '../state/needs.ts';
 
-type Context = Needs<'view' | 'recent' | 'epochs'>;
+type Context = Needs<'recent' | 'epochs'>;
 
 /** Why a member cannot hand its leadership over. */
 export type HandoverRefusal =
-  /** It does not lead, or is about to end. */
+  /** The member does not lead, or is about to end. */
   | 'notLeader'
   /** A reconfiguration is pending. */
   | 'membersChanging'

@@ -12,7 +12,7 @@ import type { LearnerMaster } from '../learner-master/learner-master.ts';
 import type { Needs } from '../state/needs.ts';
 import type { NewEpoch } from '../trust/trust.ts';
 
-type Context = Needs<'trust' | 'view' | 'epochs' | 'storage'>;
+type Context = Needs<'trust' | 'epochs' | 'storage'>;
 
 export class LeaderHistory {
   readonly #context: Context;
@@ -58,15 +58,15 @@ export class LeaderHistory {
     const own = trust.claim;
     const all = this.#master.learners.filter(({ stage }) => stage >= LearnerStage.synced);
     const synced = all.filter(({ sid }) => view.isVoter(sid));
-    const keepers = [ensemble.myId, ...synced.flatMap(({ claim, sid }) => (claim ? sid : []))];
+    const withId = [ensemble.myId, ...synced.flatMap(({ claim, sid }) => (claim ? sid : []))];
     const joined = [ensemble.myId, ...synced.map(({ sid }) => sid)];
     const told = new Set([ensemble.myId, ...all.map(({ sid }) => sid)]);
     assert(trust.isListKnown(told), 'a list is dropped when its quorum knows the next');
     const epoch = epochs.currentEpoch;
     this.#change({
-      isFinal: own.isFinal || view.isQuorum(keepers),
+      isFinal: own.isFinal || view.isQuorum(withId),
       joined: sorted([...own.joined, ...joined]),
-      keepers: sorted([...own.keepers, ...keepers]),
+      keepers: sorted([...own.keepers, ...withId]),
       lists: [voterListOf(view.current)],
       quorumEpoch: epoch,
       memory: { ...own.memory, ...Object.fromEntries(joined.map((sid) => [sid, epoch])) },

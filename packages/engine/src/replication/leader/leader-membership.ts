@@ -18,30 +18,19 @@ import {
 } from '../../quorum/reconfigure.ts';
 import type { Needs } from '../state/needs.ts';
 
-type Context = Needs<'membership' | 'view' | 'member'>;
+type Context = Needs<'membership' | 'member'>;
 
 export class LeaderMembership {
+  /** The zxid of the reconfiguration in progress; null when there is none. */
+  zxid: Zxid | null = null;
+  /** Whether the configuration in force gives this leader other addresses than it listens on. */
+  hasMoved = false;
   readonly #context: Context;
   /** The configuration of the reconfiguration that is being prepared. */
   #candidate: QuorumConfig | null = null;
-  #zxid: Zxid | null = null;
-  #hasMoved = false;
 
   constructor(context: Context) {
     this.#context = context;
-  }
-
-  /** The zxid of the reconfiguration in progress; null when there is none. */
-  get zxid(): Zxid | null {
-    return this.#zxid;
-  }
-
-  /**
-   * Whether the configuration in force gives this leader other quorum addresses than those it
-   * listens on.
-   */
-  get hasMoved(): boolean {
-    return this.#hasMoved;
   }
 
   /**
@@ -90,13 +79,13 @@ export class LeaderMembership {
     assert(this.#candidate !== null, 'a reconfiguration was asked for', zxid);
     this.#context.membership.propose(this.#candidate);
     this.#candidate = null;
-    this.#zxid = zxid;
+    this.zxid = zxid;
   }
 
   /** Records that the reconfiguration is committed and applied. */
   finish(): void {
-    assert(this.#zxid !== null, 'a reconfiguration finishes after its proposal');
-    this.#zxid = null;
+    assert(this.zxid !== null, 'a reconfiguration finishes after its proposal');
+    this.zxid = null;
   }
 
   /**
@@ -121,7 +110,7 @@ export class LeaderMembership {
     });
     const change = membership.activate(membership.lastSeen);
     const addresses = membership.current.members.get(ensemble.myId)?.addresses ?? [];
-    this.#hasMoved = !isSameQuorumAddress(addresses, leaderAddresses);
+    this.hasMoved = !isSameQuorumAddress(addresses, leaderAddresses);
     if (change !== null) this.#context.member.onMembersChanged(change);
     return leader;
   }

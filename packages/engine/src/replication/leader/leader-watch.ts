@@ -9,9 +9,7 @@ import { DiskWait } from '../liveness/disk-wait.ts';
 import { Timeline } from '../liveness/timeline.ts';
 import type { Needs } from '../state/needs.ts';
 
-type Context = Needs<
-  'view' | 'trust' | 'storage' | 'joinTimeout' | 'voters' | 'lease' | 'diskDeadline'
->;
+type Context = Needs<'trust' | 'storage' | 'joinTimeout' | 'voters' | 'lease' | 'diskDeadline'>;
 
 /** The leader that is watched. */
 export interface WatchedLeader {
@@ -36,7 +34,7 @@ export class LeaderWatch {
   #sinceMs = 0;
   /** Until when that quorum has at least made progress. */
   #workedMs = 0;
-  /** When it has last been silent for `marginMs`, as in an outage of the network. */
+  /** When that quorum has last been silent for `marginMs`, as in an outage of the network. */
   #outageMs = 0;
   /** Since when too few followers are connected; null while enough are. */
   #disconnectedMs: number | null = null;
@@ -57,7 +55,7 @@ export class LeaderWatch {
     this.diskWait.beginStep();
   }
 
-  /** See `RunningClock.watch`. */
+  /** Acts on the deadlines that have passed, and returns the time until the next, ms. */
   check(): number {
     this.#master.disconnectOverdue();
     const { leftMs, reason } = this.#leader.isEstablished

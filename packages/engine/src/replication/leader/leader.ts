@@ -1,9 +1,6 @@
 /**
- * The role of a member that leads (`Leader.java`). It agrees on an epoch with a quorum, brings the
- * learners to its history, then proposes and commits transactions (`leader-broadcast.ts`) until it
- * loses its quorum.
- *
- * Only the methods named `become…` change its state. `learner.ts` has the other side.
+ * The role of a member that leads (`Leader.java`), in the order of ZAB's phases 1 to 3.
+ * `learner.ts` has the other side. Only the methods named `become…` change the state.
  *
  * ```text
  *  In state   the leader                        and becomes  when
@@ -17,22 +14,20 @@
  *  finishing  waits for followers or successor  ended        they are ready, or time is over
  *  any                                          ended        it fails, or its member closes
  * ```
+ *
+ * A learner that comes later passes through phases 1 and 2 alone, while the others broadcast.
  */
 import { assert, asZxid, makeZxid, type Zxid } from '@meerkat/protocol';
 import type { TimerListener } from '../../base/ports.ts';
 import type { LeaderEndReason, ListenFailure } from '../../base/role-end-reason.ts';
-import type { Candidate, Notification } from '../../election/index.ts';
-import {
-  type LearnerHandler,
-  LearnerStage,
-  type RequestHandler,
-} from '../learner-master/learner-handler.ts';
+import type { Candidate } from '../../election/index.ts';
+import { type LearnerHandler, LearnerStage } from '../learner-master/learner-handler.ts';
 import { LearnerMaster, type LearnerMasterRole } from '../learner-master/learner-master.ts';
+import { epochsAheadMaxAfter } from '../learner-master/learner-refusal.ts';
 import type { MemberContext } from '../state/member-context.ts';
 import { isAhead, type RunningEpoch } from '../trust/trust.ts';
 import { AcknowledgementTimes } from './acknowledgement-times.ts';
-import { hasLaterEpoch, hasLongerHistory, isFirstAcceptance, mayVote } from './discovery.ts';
-import { EpochAgreement } from './epoch-agreement.ts';
+import { Discovery, mayVote } from './discovery.ts';
 import { FollowerWait } from './follower-wait.ts';
 import { Handover, type HandoverRefusal } from './handover.ts';
 import { LaterEpochReports } from './later-epoch-reports.ts';
@@ -44,124 +39,250 @@ import { LeaseGrants } from './lease-grants.ts';
 
 type LeaderState =
   | { readonly kind: 'epoch' | 'promise' | 'sync' | 'broadcast' | 'resigning' | 'ended' }
-  | {
-      readonly kind: 'finishing';
-      readonly handover: Handover | null;
-      /** Ends the role. */
-      readonly onFinished: () => void;
-    };
+  | { readonly kind: 'finishing'; readonly handover: Handover | null; onFinished(): void };
 
 export class Leader implements LearnerMasterRole, TimerListener, RunningEpoch, WatchedLeader {
-  readonly ackTimes: AcknowledgementTimes;
-  /** Monotonic time at which the leader began to serve, ms; 0 before. */
-  servingSinceMs = 0;
-  readonly #context: MemberContext;
-  readonly #isDesignated: boolean;
-  readonly #agreement: EpochAgreement;
-  readonly #master: LearnerMaster;
+  /** Has a `LearnerHandler` for each learner, and sends the history. */
+  readonly master: LearnerMaster;
   readonly broadcast: LeaderBroadcast;
-  readonly #leases: LeaseGrants;
-  readonly #history: LeaderHistory;
+  readonly #discovery: Discovery;
+  /** Sends LEADERINFO and starts the synchronisation, for each learner as soon as that is safe. */
   readonly #admission: LearnerAdmission;
-  readonly #laterEpochs: LaterEpochReports;
-  readonly #followers: FollowerWait;
+  /** Ends the role, by `onOverdue`, when a quorum or the disk takes too long. */
   readonly #watch: LeaderWatch;
-  /** The history that this member stood for election with. */
-  readonly #own: { readonly epoch: number; readonly zxid: Zxid };
-  /** The voters that have promised with a longer one. Each that may lead ends this role. */
-  readonly #ahead = new Map<number, LeaderEndReason>();
-  /** Monotonic time of the election, ms. */
-  readonly #electedMs: number;
+  readonly #context: MemberContext;
   #state: LeaderState = { kind: 'epoch' };
   #timer = 0;
 
-  /**
-   * @param isDesignated whether the former leader has designated this member, without an election
-   */
+  // Plain ZAB needs none of these: the id of the history, leases, and the special ends of the role.
+  readonly ackTimes: AcknowledgementTimes;
+  readonly #history: LeaderHistory;
+  readonly #leases: LeaseGrants;
+  readonly #laterEpochs: LaterEpochReports;
+  readonly #followers: FollowerWait;
+  readonly #isDesignated: boolean;
+  readonly #electedMs: number;
+
+  /** @param isDesignated whether the former leader has named this member, without an election */
   constructor(context: MemberContext, isDesignated: boolean) {
     this.#context = context;
     this.#isDesignated = isDesignated;
-    const { ensemble, trust, epochs, lastZxid, clock } = context;
-    this.#own = { epoch: epochs.currentEpoch, zxid: epochs.historyEnd(lastZxid) };
-    this.#electedMs = clock.monotonicMs();
-    this.#agreement = new EpochAgreement(ensemble.myId, (sids) => trust.admit(sids));
-    this.#master = new LearnerMaster(context, this, null);
+    this.#electedMs = context.clock.monotonicMs();
+    this.#discovery = new Discovery(context);
+    this.master = new LearnerMaster(context, this, null);
     this.ackTimes = new AcknowledgementTimes(context);
-    this.#followers = new FollowerWait(context, this.#master);
-    this.broadcast = new LeaderBroadcast(context, this.#master, this.#followers);
-    this.#history = new LeaderHistory(context, this.#master);
-    this.#admission = new LearnerAdmission(context, this.#master, this.#history, this);
-    this.#watch = new LeaderWatch(context, this.#master, this);
-    this.#leases = new LeaseGrants(context, this.#master, this.broadcast);
+    this.#followers = new FollowerWait(context, this.master);
+    this.broadcast = new LeaderBroadcast(context, this.master, this.#followers);
+    this.#history = new LeaderHistory(context, this.master);
+    this.#admission = new LearnerAdmission(context, this.master, this.#history, this);
+    this.#watch = new LeaderWatch(context, this.master, this);
+    this.#leases = new LeaseGrants(context, this.master, this.broadcast);
     this.#laterEpochs = new LaterEpochReports(context.timeouts.initLimitMs);
   }
 
-  /** The epoch; 0 until it is agreed on. */
+  /** The new epoch, which can still grow in the state `epoch`. */
   get epoch(): number {
-    return this.#agreement.epoch;
+    return this.#discovery.agreement.epoch;
   }
 
-  /** The connected learners, for monitoring. */
-  get learners(): readonly LearnerHandler[] {
-    return this.#master.learners;
+  /** The first zxid of the epoch, which is no transaction. */
+  get epochZxid(): Zxid {
+    return makeZxid(this.epoch, 0);
+  }
+
+  get newestZxid(): Zxid {
+    return asZxid(Math.max(this.#context.recent.newestZxid, this.epochZxid));
   }
 
   get hasProposedEpoch(): boolean {
     return this.#state.kind !== 'epoch';
   }
 
-  /** Whether the new epoch still has to be accepted by a quorum. */
   get isDiscovering(): boolean {
     return this.#state.kind === 'epoch' || this.#state.kind === 'promise';
   }
 
   /** Whether a quorum has got the history, and the role has not ended. */
   get isEstablished(): boolean {
-    return this.#isActive || this.#state.kind === 'finishing';
+    return this.isActive || this.#state.kind === 'finishing';
   }
 
-  /** Listens for learners and starts to agree on an epoch. */
+  /** Whether this leader is established, and is not finishing. */
+  get isActive(): boolean {
+    return this.#state.kind === 'broadcast' || this.#state.kind === 'resigning';
+  }
+
+  // Phase 1, discovery. The new epoch is later than any that a quorum has accepted, so it has one
+  // leader. A voter that accepts it follows no earlier leader, and shows the end of its history.
+
   start(): void {
     const { ensemble, clock, runningClock, timeouts, epochs, clients } = this.#context;
     clients.areMovesLogged = ensemble.electionHoldMs > 0;
-    this.#master.acceptor.listen(null);
+    this.master.acceptor.listen(null);
     this.#timer = clock.startTimer(timeouts.pingMs, this, 0);
     this.#watch.beginStep();
     runningClock.watch(() => this.#watch.check());
-    this.#agreement.addAcceptedEpoch(ensemble.myId, epochs.acceptedEpoch, true);
+    this.#discovery.agreement.addAcceptedEpoch(ensemble.myId, epochs.acceptedEpoch, true);
     this.#proposeEpochWhenAgreed();
   }
 
-  /**
-   * Holds the connections of clients, and calls `onFinished` when a successor serves or there is
-   * none, possibly at once. Replaces the callback of an earlier call. It is not called after
-   * `close`.
-   */
-  stop(onFinished: () => void): void {
-    if (!this.isEstablished) return onFinished();
-    if (!this.#isActive || this.#context.ensemble.electionHoldMs <= 0)
-      return this.#becomeFinishing(this.#handover, onFinished);
-    this.broadcast.ping();
-    this.#becomeFinishing(new Handover(this.#context, this.#master, null, false), onFinished);
-  }
-
-  /** See `Member.stepDown`. */
-  handOver(
-    successor: number | null,
-    reason: LeaderEndReason = { code: 'steppedDown' },
-  ): HandoverRefusal | null {
-    if (!this.#isActive || this.broadcast.hasResigned) return 'notLeader';
-    const isStaying = reason.code !== 'diskStuck';
-    const handover = new Handover(this.#context, this.#master, successor, isStaying);
-    if (handover.refusal !== null) return handover.refusal;
-    this.broadcast.ping();
-    this.#becomeFinishing(handover, () => this.#end(reason));
+  /** Handles FOLLOWERINFO or OBSERVERINFO. Returns why the learner is refused, or null. */
+  onHello(link: LearnerHandler): string | null {
+    const { trust, voters, limits } = this.#context;
+    const isVoter = mayVote(link, this.#context);
+    const refusal = this.master.refusalOf(link, isVoter && this.#state.kind === 'epoch');
+    if (refusal !== null) return refusal;
+    voters.hearLearner(link.sid, link.addition ?? 'unknown');
+    const foreign = trust.refusalOf(link.claim, !this.isDiscovering);
+    if (foreign !== null) return foreign;
+    if (trust.isProvedForeign(link.sid, link.acceptedEpoch)) return this.#turnForeignAway(link);
+    const ahead = link.acceptedEpoch - this.epoch;
+    const isLater = ahead > 0 && ahead <= epochsAheadMaxAfter(Infinity, limits);
+    if (this.isEstablished && isLater && mayVote(link, this.#context)) {
+      return this.#handleLaterEpoch(link);
+    }
+    this.master.replaceOlder(link);
+    this.#discovery.agreement.addAcceptedEpoch(link.sid, link.acceptedEpoch, isVoter);
+    if (this.#state.kind === 'epoch') this.#proposeEpochWhenAgreed();
+    else this.#admission.sendEpoch();
     return null;
   }
 
-  /** Disconnects all learners. */
-  close(): void {
-    if (this.#state.kind !== 'ended') this.#becomeEnded();
+  #proposeEpochWhenAgreed(): void {
+    if (this.#state.kind !== 'epoch' || !this.#discovery.agreement.isChosen) return;
+    if (this.epoch < this.#context.limits.epochMax) this.#becomePromise();
+    else this.#end({ code: 'epochsExhausted' });
+  }
+
+  /** Accepts the new epoch, and proposes it in LEADERINFO. */
+  #becomePromise(): void {
+    const { agreement, own } = this.#discovery;
+    assert(this.#state.kind === 'epoch', 'a leader proposes one epoch');
+    assert(this.epoch > own.epoch, 'a new epoch is later than the history', this.epoch);
+    this.#context.acceptEpoch(this.epoch);
+    this.#state = { kind: 'promise' };
+    this.#admission.onProposed();
+    agreement.addAcceptance(this.#context.ensemble.myId);
+    this.#admission.sendEpoch();
+    this.#watch.beginStep();
+  }
+
+  /** Handles ACKEPOCH. */
+  onEpochAccepted(link: LearnerHandler, currentEpoch: number): void {
+    if (this.#state.kind !== 'promise') return this.#admission.admit(link);
+    this.#watch.diskWait.onFinished(link);
+    const isLeftOut = mayVote(link, this.#context) && !this.#discovery.count(link, currentEpoch);
+    if (!isLeftOut) this.onEpochConfirmed();
+  }
+
+  /** Ends the phase if a quorum holds the epoch, and no voter has a longer history. */
+  onEpochConfirmed(): void {
+    if (this.#state.kind !== 'promise') return;
+    const [{ trust, applier }, { agreement, betterLeader }] = [this.#context, this.#discovery];
+    if (betterLeader !== null) return this.#end(betterLeader);
+    if (!agreement.isAccepted) return agreement.askToConfirm();
+    if (this.#watch.diskWait.mustWait(agreement.acceptors)) return;
+    if (!trust.mayLead) return this.#end({ code: 'historyLost' });
+    if (this.#context.applyProposals()) this.#becomeSync();
+    else this.#end({ code: 'treeDifferent', zxid: applier.differingZxid });
+  }
+
+  /** Takes the step that has waited until this member's own epochs were durable. */
+  onFilesStored(): void {
+    this.#watch.diskWait.end();
+    if (this.#state.kind === 'promise') this.onEpochConfirmed();
+    else if (this.#state.kind === 'sync') this.#serveWhenSynced();
+    else this.onDurable();
+    this.#context.endTurn();
+  }
+
+  // Phase 2, synchronisation. The leader's whole log becomes the history of the epoch. Nothing is
+  // proposed, and no client sees that history, before a quorum has stored it with the epoch.
+
+  /** Enters the epoch, and sends each learner DIFF, TRUNC or SNAP, and then NEWLEADER. */
+  #becomeSync(): void {
+    const { membership, epochs, recent } = this.#context;
+    assert(this.#state.kind === 'promise', 'a leader synchronises after the promises');
+    assert(epochs.acceptedEpoch === this.epoch, 'a leader has accepted its epoch', this.epoch);
+    assert(recent.outstandingCount === 0, 'a leader proposes nothing before its epoch');
+    this.#state = { kind: 'sync' };
+    if (membership.current.version === 0 && !membership.isChanging) {
+      // A configuration that a quorum runs must win over one that no quorum runs [ZOOKEEPER-1783].
+      membership.propose({ ...membership.current, version: this.epochZxid });
+    }
+    for (const extension of this.master.extensions) extension.onEpochAccepted?.();
+    // This member's own history was made durable before the election.
+    this.#context.enterEpoch(this.epoch, this.#history.choose(this.#discovery.agreement));
+    this.#admission.sendEpoch();
+    for (const link of this.master.learners) {
+      if (link.stage === LearnerStage.promised) this.#admission.admit(link);
+    }
+    this.#watch.beginStep();
+  }
+
+  /** Handles the ACK of NEWLEADER. */
+  onSynced(link: LearnerHandler): void {
+    assert(!this.isDiscovering, 'a history is sent after a quorum has accepted its epoch');
+    this.master.endSynchronising(link);
+    this.#laterEpochs.onJoined(link.sid);
+    this.#context.voters.hearLearner(link.sid, 'data');
+    this.#watch.diskWait.onFinished(link);
+    if (!this.isEstablished) return this.#serveWhenSynced();
+    this.#history.recordJoined();
+    this.broadcast.startServing(link);
+  }
+
+  /** An observer counts where the proposed configuration makes it a voter, as in Java. */
+  #serveWhenSynced(): void {
+    const { view, trust, ensemble, storage } = this.#context;
+    const links = this.master.learners.filter(({ stage }) => stage === LearnerStage.synced);
+    const synced = new Set([ensemble.myId, ...links.map(({ sid }) => sid)]);
+    if (this.#state.kind !== 'sync' || !view.isQuorum(synced) || !trust.isListKnown(synced)) return;
+    if (!storage.files.isBusy) this.#history.recordJoined();
+    if (!this.#watch.diskWait.mustWait(synced)) this.#becomeBroadcast(synced);
+  }
+
+  // Phase 3, broadcast. `leader-broadcast.ts` proposes and commits. The leader only passes on the
+  // acknowledgements of its disk and of its followers, and sends the packets of each turn.
+
+  /** Serves clients, and lets the learners do so with UPTODATE. */
+  #becomeBroadcast(synced: ReadonlySet<number>): void {
+    const { applier, state, epochs, member } = this.#context;
+    assert(this.#state.kind === 'sync', 'a leader serves after the synchronisation');
+    assert(epochs.currentEpoch === this.epoch, 'a leader has entered its epoch', this.epoch);
+    for (const extension of this.master.extensions) extension.onEstablished?.();
+    this.#state = { kind: 'broadcast' };
+    // A quorum has this history, so no committed transaction is missing in the tree.
+    applier.compareDigestsFrom(state.lastProcessedZxid + 1);
+    applier.differingZxid = 0;
+    this.broadcast.begin(this.epoch, synced);
+    this.#watch.beginStep();
+    this.#leases.beginRound();
+    member.onServing('none', true);
+    for (const link of this.master.learners) {
+      if (link.stage === LearnerStage.synced) this.broadcast.startServing(link);
+    }
+    this.#admission.onEstablished();
+  }
+
+  /** Takes the writes that learners forward; null while the leader takes none. */
+  get requests(): LearnerMasterRole['requests'] {
+    return this.#state.kind === 'broadcast' ? this.broadcast.requests : null;
+  }
+
+  /** Counts this member's own acknowledgement: its log is durable. */
+  onDurable(): void {
+    if (!this.isActive) return;
+    this.broadcast.commitAgreed();
+    this.#resignIfReplaced();
+  }
+
+  /** Counts all acknowledgements of a learner that have arrived together. */
+  onPacketsHandled(): void {
+    if (!this.isActive) return;
+    this.broadcast.commitAgreed();
+    this.broadcast.onRoundAnswered();
+    this.#resignIfReplaced();
   }
 
   /** Sends the packets written in this turn. */
@@ -169,48 +290,95 @@ export class Leader implements LearnerMasterRole, TimerListener, RunningEpoch, W
     const state = this.#state;
     if (state.kind === 'ended') return;
     if (state.kind === 'finishing') {
-      return this.#mustWait() ? this.#master.flush() : state.onFinished();
+      return this.#mustWait() ? this.master.flush() : state.onFinished();
     }
     if (this.broadcast.isExhausted) {
-      this.finishThenEnd({ code: 'zxidsExhausted' });
+      this.#finishThenEnd({ code: 'zxidsExhausted' });
       return this.flush();
     }
     const { applier } = this.#context;
-    if (this.#isActive && applier.isContradicted) {
+    if (this.isActive && applier.isContradicted) {
       return this.#end({ code: 'treeDifferent', zxid: applier.differingZxid });
     }
-    if (this.#isActive) this.#history.followView();
+    if (this.isActive) this.#history.followView();
     if (this.#followers.wait.state !== 'idle') this.broadcast.commitAgreed();
     this.broadcast.flush();
-    if (this.#isActive) this.broadcast.offerCommits();
+    if (this.isActive) this.broadcast.offerCommits();
     this.#admission.onTurnEnd();
-    if (this.#isActive) this.ackTimes.update(this.learners, this.epochZxid);
+    if (this.isActive) this.ackTimes.update(this.master.learners, this.epochZxid);
     // A reconfiguration leaves once its file is written. A failure could end all followers too.
-    if (this.#context.storage.log?.isPaused !== true) this.#master.flush();
+    if (this.#context.storage.log?.isPaused !== true) this.master.flush();
     this.#resignIfReplaced();
   }
 
-  /** Counts this member's own acknowledgement: its log is durable. */
-  onDurable(): void {
-    if (!this.#isActive) return;
-    this.broadcast.commitAgreed();
-    this.#resignIfReplaced();
+  /** Sends the PINGs, twice per tick, and looks for a follower with a higher priority. */
+  onTimer(): void {
+    assert(this.#state.kind !== 'ended', 'the timer ends with the role');
+    const { clock, timeouts, preference } = this.#context;
+    this.#timer = clock.startTimer(timeouts.pingMs, this, 0);
+    if (this.broadcast.hasResigned) return this.#end({ code: 'resigned' });
+    // Learners that have the history wait for the others, and must hear something meanwhile. An
+    // answer to a PING could be counted for a later round.
+    if (this.#state.kind === 'sync') this.master.announceHistory();
+    if (this.isEstablished) {
+      // An oracle may stand in for a follower that was dropped.
+      this.onPacketsHandled();
+      this.#leases.countPings();
+      this.broadcast.ping();
+    }
+    this.master.onTick(this.isActive);
+    const follower = preference.choose(this.master.learners, clock.monotonicMs());
+    if (follower !== null && !this.handOver(follower, { code: 'followerPreferred', follower })) {
+      preference.onHandover(follower, clock.monotonicMs());
+    }
+    this.#context.endTurn();
   }
 
-  /** See `RunningEpoch`. */
+  /** Calls `onConfirmed` when a quorum has answered a PING that was sent after this call. */
   confirmQuorum(onConfirmed: () => void): void {
     this.broadcast.confirmQuorum(() => this.#context.attempt(onConfirmed));
   }
 
-  onVote(sid: number, vote: Notification): void {
-    this.#handover?.onVote(sid, vote);
+  // The end of the role. Plain ZAB has only `#end`, after which the member looks for a leader. The
+  // rest spares the clients an election, or the ensemble a voter that is shut out.
+
+  #end(reason: LeaderEndReason): void {
+    if (this.#state.kind === 'ended') return;
+    const nextLeader = this.handover?.successor ?? this.broadcast.nextLeader;
+    this.#becomeEnded();
+    this.#context.member.onRoleEnded(reason, nextLeader);
   }
 
-  /** See `WatchedLeader`. A quorum works without this leader's disk, so it can hand over. */
+  close(): void {
+    if (this.#state.kind !== 'ended') this.#becomeEnded();
+  }
+
+  #becomeEnded(): void {
+    const { clock, runningClock, clients } = this.#context;
+    assert(this.#state.kind !== 'ended', 'a leader ends once');
+    this.handover?.wait.end();
+    this.#state = { kind: 'ended' };
+    clock.cancelTimer(this.#timer);
+    clients.stopLeading();
+    runningClock.stop();
+    this.#followers.wait.end();
+    this.#leases.close();
+    this.master.close();
+  }
+
+  /** Handles a deadline. A quorum works without this leader's disk, so that allows a handover. */
   onOverdue(reason: LeaderEndReason): void {
-    if (reason.code !== 'diskStuck' || !this.#isActive) this.#end(reason);
-    else if (this.handOver(null, reason) !== null) this.finishThenEnd(reason);
+    if (reason.code !== 'diskStuck' || !this.isActive) this.#end(reason);
+    else if (this.handOver(null, reason) !== null) this.#finishThenEnd(reason);
     this.#context.endTurn();
+  }
+
+  onDisconnected(link: LearnerHandler): void {
+    this.#watch.onDisconnected(link);
+  }
+
+  onListenFailed(failure: ListenFailure): void {
+    this.#end(failure);
   }
 
   /** Reacts to a voter that looks for a leader and votes for `candidate`. */
@@ -228,128 +396,11 @@ export class Leader implements LearnerMasterRole, TimerListener, RunningEpoch, W
     this.#end({ code: 'voterLooking', voter: sid });
   }
 
-  /** See `LearnerMasterRole`. */
-  onListenFailed(failure: ListenFailure): void {
-    this.#end(failure);
-  }
-
-  /** See `LearnerMasterRole`: counts all acknowledgements that arrived together. */
-  onPacketsHandled(): void {
-    if (!this.#isActive) return;
-    this.broadcast.commitAgreed();
-    this.broadcast.onRoundAnswered();
-    this.#resignIfReplaced();
-  }
-
-  onDisconnected(link: LearnerHandler): void {
-    this.#watch.onDisconnected(link);
-  }
-
-  /** See `LearnerHandlerEvents`. */
-  onHello(link: LearnerHandler): string | null {
-    const { trust, voters } = this.#context;
-    const isVoter = mayVote(link, this.#context);
-    const setsEpoch = isVoter && this.#state.kind === 'epoch';
-    const refusal = this.#master.refusalOf(link, setsEpoch);
-    if (refusal !== null) return refusal;
-    voters.hearLearner(link.sid, link.addition ?? 'unknown');
-    const foreign = trust.refusalOf(link.claim, !this.isDiscovering);
-    if (foreign !== null) return foreign;
-    if (trust.isProvedForeign(link.sid, link.acceptedEpoch)) {
-      if (!this.isEstablished) return 'its disk holds the history of another ensemble';
-      // Like ZooKeeper's leader, sends the epoch: the voter learns that a quorum runs without it,
-      // and disconnects.
-      link.sendEpoch(this.epoch);
-      return null;
-    }
-    const isLater = this.isEstablished && hasLaterEpoch(link, this.epoch, this.#context);
-    if (isLater) return this.#handleLaterEpoch(link);
-    this.#master.replaceOlder(link);
-    this.#agreement.addAcceptedEpoch(link.sid, link.acceptedEpoch, isVoter);
-    if (this.#state.kind === 'epoch') this.#proposeEpochWhenAgreed();
-    else this.#admission.sendEpoch();
+  /** Like ZooKeeper's leader, sends the epoch: the voter learns that a quorum runs without it. */
+  #turnForeignAway(link: LearnerHandler): string | null {
+    if (!this.isEstablished) return 'its disk holds the history of another ensemble';
+    link.sendEpoch(this.epoch);
     return null;
-  }
-
-  onEpochAccepted(link: LearnerHandler, currentEpoch: number): void {
-    if (link.acceptedEpoch > this.epoch) {
-      const text = `it has accepted epoch ${link.acceptedEpoch} and cannot join epoch ${this.epoch}`;
-      return this.#master.disconnect(link, text);
-    }
-    if (this.#state.kind === 'promise') this.#watch.diskWait.onFinished(link);
-    if (this.#state.kind === 'promise' && mayVote(link, this.#context)) {
-      const { voters, view, joinTimeout } = this.#context;
-      const isEmpty = link.peerLastZxid === 0 && currentEpoch === 0;
-      if (link.claim === null) voters.hearLearner(link.sid, isEmpty ? 'empty' : 'data');
-      if (!view.isVoter(link.sid)) voters.hearFormerVoter(link.sid, link.claim, link.peerLastZxid);
-      else if (hasLongerHistory(link, currentEpoch, this.#own, view)) {
-        // A voter that backs off is left out: a quorum without it has every committed write.
-        if (link.addition?.neededZxid !== undefined) return joinTimeout.giveUp(link.sid);
-        const { sid: voter, peerLastZxid: zxid } = link;
-        this.#ahead.set(voter, { code: 'voterAhead', voter, epoch: currentEpoch, zxid });
-      }
-      // The claims are checked when the quorum is counted, by all that is known then.
-      const mayCount = link.claim !== null || link.peerLastZxid !== -1;
-      if (mayCount && isFirstAcceptance(link, currentEpoch, this.epoch, view)) {
-        this.#agreement.addAcceptance(link.sid, link.addition === null ? null : link);
-      }
-    }
-    if (this.#state.kind === 'promise') this.#synchroniseWhenAccepted();
-    else this.#admission.admit(link);
-  }
-
-  /** See `AdmittingLeader`. */
-  settleOffers(link: LearnerHandler): boolean {
-    return this.broadcast.settleOffers(link, this.#isActive);
-  }
-
-  onEpochConfirmed(): void {
-    this.#synchroniseWhenAccepted();
-  }
-
-  onSynced(link: LearnerHandler): void {
-    this.#master.endSynchronising(link);
-    this.#laterEpochs.onJoined(link.sid);
-    this.#context.voters.hearLearner(link.sid, 'data');
-    this.#watch.diskWait.onFinished(link);
-    if (!this.isEstablished) return this.#serveWhenSynced();
-    this.#history.recordJoined();
-    this.#startServing(link);
-  }
-
-  get requests(): RequestHandler | null {
-    return this.#state.kind === 'broadcast' ? this.broadcast.requests : null;
-  }
-
-  /** Sends the PINGs, and looks for a preferred follower. */
-  onTimer(): void {
-    assert(this.#state.kind !== 'ended', 'the timer ends with the role');
-    const { clock, timeouts, preference } = this.#context;
-    this.#timer = clock.startTimer(timeouts.pingMs, this, 0);
-    if (this.broadcast.hasResigned) return this.#end({ code: 'resigned' });
-    // Learners that have the history wait for the others, and must hear something meanwhile. An
-    // answer to a PING could be counted for a later round.
-    if (this.#state.kind === 'sync') this.#master.announceHistory();
-    if (this.isEstablished) {
-      // An oracle may stand in for a follower that was dropped.
-      this.onPacketsHandled();
-      this.#leases.countPings();
-      this.broadcast.ping();
-    }
-    this.#master.onTick(this.#isActive);
-    const follower = preference.choose(this.learners, clock.monotonicMs());
-    if (follower !== null && !this.handOver(follower, { code: 'followerPreferred', follower })) {
-      preference.onHandover(follower, clock.monotonicMs());
-    }
-    this.#context.endTurn();
-  }
-
-  get epochZxid(): Zxid {
-    return makeZxid(this.epoch, 0);
-  }
-
-  get newestZxid(): Zxid {
-    return asZxid(Math.max(this.#context.recent.newestZxid, this.epochZxid));
   }
 
   /** Steps down for a voter's later epoch, so that the next one is later still; or refuses it. */
@@ -359,119 +410,67 @@ export class Leader implements LearnerMasterRole, TimerListener, RunningEpoch, W
       return `it reports that it has accepted epoch ${acceptedEpoch}, later than ${this.epoch}. It can join once that is confirmed`;
     }
     if (acceptedEpoch > epochs.acceptedEpoch) this.#context.acceptEpoch(acceptedEpoch);
-    this.finishThenEnd({ code: 'laterEpoch', voter: sid, epoch: acceptedEpoch });
+    this.#finishThenEnd({ code: 'laterEpoch', voter: sid, epoch: acceptedEpoch });
     return null;
   }
 
-  #proposeEpochWhenAgreed(): void {
-    if (this.#state.kind !== 'epoch' || !this.#agreement.isChosen) return;
-    if (this.epoch < this.#context.ensemble.limits.epochMax) this.#becomePromise();
-    else this.#end({ code: 'epochsExhausted' });
+  /**
+   * Holds the connections of clients, and calls `onFinished` when a successor serves or there is
+   * none, possibly at once. A later call replaces that callback, and `close` drops it.
+   */
+  stop(onFinished: () => void): void {
+    if (!this.isEstablished) return onFinished();
+    if (!this.isActive || this.#context.ensemble.electionHoldMs <= 0)
+      return this.#becomeFinishing(this.handover, onFinished);
+    this.broadcast.ping();
+    this.#becomeFinishing(new Handover(this.#context, this.master, null, false), onFinished);
   }
 
-  #synchroniseWhenAccepted(): void {
-    if (this.#state.kind !== 'promise') return;
-    const { trust, applier } = this.#context;
-    for (const [sid, reason] of this.#ahead) if (trust.isEligible(sid)) return this.#end(reason);
-    if (!this.#agreement.isAccepted) return this.#agreement.askToConfirm();
-    if (this.#watch.diskWait.mustWait(this.#agreement.acceptors)) return;
-    if (!trust.mayLead) return this.#end({ code: 'historyLost' });
-    if (this.#context.applyProposals()) this.#becomeSync();
-    else this.#end({ code: 'treeDifferent', zxid: applier.differingZxid });
+  /** Passes the leadership to `successor`, or for null to the first follower that is ready. */
+  handOver(successor: number | null, reason: LeaderEndReason): HandoverRefusal | null {
+    if (!this.isActive || this.broadcast.hasResigned) return 'notLeader';
+    const isStaying = reason.code !== 'diskStuck';
+    const handover = new Handover(this.#context, this.master, successor, isStaying);
+    if (handover.refusal !== null) return handover.refusal;
+    this.broadcast.ping();
+    this.#becomeFinishing(handover, () => this.#end(reason));
+    return null;
   }
 
-  #serveWhenSynced(): void {
-    const { view, trust, ensemble, storage } = this.#context;
-    // An observer counts where the proposed configuration makes it a voter
-    // (`Leader.waitForNewLeaderAck`).
-    const links = this.learners.filter(({ stage }) => stage === LearnerStage.synced);
-    const synced = new Set([ensemble.myId, ...links.map(({ sid }) => sid)]);
-    if (this.#state.kind !== 'sync' || !view.isQuorum(synced) || !trust.isListKnown(synced)) return;
-    if (!storage.files.isBusy) this.#history.recordJoined();
-    if (!this.#watch.diskWait.mustWait(synced)) this.#becomeBroadcast(synced);
+  get handover(): Handover | null {
+    return this.#state.kind === 'finishing' ? this.#state.handover : null;
   }
 
-  /** Takes the step that has waited for the small files. */
-  onFilesStored(): void {
-    this.#watch.diskWait.end();
-    if (this.#state.kind === 'promise') this.#synchroniseWhenAccepted();
-    else if (this.#state.kind === 'sync') this.#serveWhenSynced();
-    else this.onDurable();
-    this.#context.endTurn();
+  /** Ends the role although a quorum follows. */
+  #finishThenEnd(reason: LeaderEndReason): void {
+    if (this.isActive) this.#becomeFinishing(null, () => this.#end(reason));
+  }
+
+  /**
+   * Stops proposing and committing. Calls `onFinished` when the followers have logged all proposals
+   * (`FollowerWait`) and a successor has taken over, possibly at once.
+   */
+  #becomeFinishing(handover: Handover | null, onFinished: () => void): void {
+    assert(this.isEstablished, 'only a leader that has served has something to finish');
+    assert(this.isActive || handover === this.handover, 'a leader hands over once');
+    this.#state = { kind: 'finishing', handover, onFinished };
+    this.#context.runningClock.stop();
+    if (!this.#mustWait()) return onFinished();
+    this.#context.clients.hold();
+    // A successor may have been named.
+    this.master.flush();
+  }
+
+  #mustWait(): boolean {
+    if (this.#followers.mustWait(this.#context.recent.newestZxid)) return true;
+    return this.handover?.mustWait() === true;
   }
 
   #resignIfReplaced(): void {
     if (this.#state.kind === 'broadcast' && this.broadcast.hasResigned) this.#becomeResigning();
   }
 
-  /** Ends the role although a quorum follows. */
-  finishThenEnd(reason: LeaderEndReason): void {
-    if (this.#isActive) this.#becomeFinishing(null, () => this.#end(reason));
-  }
-
-  #end(reason: LeaderEndReason): void {
-    if (this.#state.kind === 'ended') return;
-    const nextLeader = this.#handover?.successor ?? this.broadcast.nextLeader;
-    this.#becomeEnded();
-    this.#context.member.onRoleEnded(reason, nextLeader);
-  }
-
-  #becomePromise(): void {
-    assert(this.#state.kind === 'epoch', 'a leader proposes one epoch');
-    assert(this.epoch > this.#own.epoch, 'a new epoch is later than the history', this.epoch);
-    this.#context.acceptEpoch(this.epoch);
-    this.#state = { kind: 'promise' };
-    this.#admission.onProposed();
-    this.#agreement.addAcceptance(this.#context.ensemble.myId);
-    this.#admission.sendEpoch();
-    this.#watch.beginStep();
-  }
-
-  #becomeSync(): void {
-    const { membership, epochs, recent } = this.#context;
-    assert(this.#state.kind === 'promise', 'a leader synchronises after the promises');
-    assert(epochs.acceptedEpoch === this.epoch, 'a leader has accepted its epoch', this.epoch);
-    assert(recent.outstandingCount === 0, 'a leader proposes nothing before its epoch');
-    this.#state = { kind: 'sync' };
-    if (membership.current.version === 0 && !membership.isChanging) {
-      // A configuration that a quorum runs must win over one that no quorum runs [ZOOKEEPER-1783].
-      membership.propose({ ...membership.current, version: this.epochZxid });
-    }
-    for (const extension of this.#master.extensions) extension.onEpochAccepted?.();
-    // This member's own history is durable: it was recovered from disk, or its log was flushed
-    // before the election.
-    this.#context.enterEpoch(this.epoch, this.#history.choose(this.#agreement));
-    this.#admission.sendEpoch();
-    for (const link of this.#master.learners) {
-      if (link.stage === LearnerStage.promised) this.#admission.admit(link);
-    }
-    this.#watch.beginStep();
-  }
-
-  #becomeBroadcast(synced: ReadonlySet<number>): void {
-    const { applier, state, epochs, clock } = this.#context;
-    assert(this.#state.kind === 'sync', 'a leader serves after the synchronisation');
-    assert(epochs.currentEpoch === this.epoch, 'a leader has entered its epoch', this.epoch);
-    for (const extension of this.#master.extensions) extension.onEstablished?.();
-    this.#state = { kind: 'broadcast' };
-    // A quorum has this history, so no committed transaction is missing in the tree.
-    applier.compareDigestsFrom(state.lastProcessedZxid + 1);
-    applier.differingZxid = 0;
-    this.broadcast.begin(this.epoch, synced);
-    this.#watch.beginStep();
-    this.servingSinceMs = clock.monotonicMs();
-    this.#leases.beginRound();
-    this.#context.member.onServing({ epoch: this.epoch, sync: 'none', hasLease: true });
-    for (const link of this.#master.learners) {
-      if (link.stage === LearnerStage.synced) this.#startServing(link);
-    }
-    this.#admission.onEstablished();
-  }
-
-  /**
-   * Ends after the learners and clients were notified. The next leader needs this member's vote.
-   * Java waits for the next tick.
-   */
+  /** Ends sooner than Java, which waits for a tick: the next leader needs this member's vote. */
   #becomeResigning(): void {
     const { clock, ensemble, clients } = this.#context;
     assert(this.#state.kind === 'broadcast', 'a leader resigns while it commits');
@@ -481,59 +480,7 @@ export class Leader implements LearnerMasterRole, TimerListener, RunningEpoch, W
     clock.cancelTimer(this.#timer);
     this.#timer = clock.startTimer(resigningMs, this, 0);
   }
-
-  /**
-   * Stops proposing and committing. Calls `onFinished` when the followers have logged all proposals
-   * (`FollowerWait`) and a successor has taken over, possibly at once.
-   */
-  #becomeFinishing(handover: Handover | null, onFinished: () => void): void {
-    assert(this.isEstablished, 'only a leader that has served has something to finish');
-    assert(this.#isActive || handover === this.#handover, 'a leader hands over once');
-    this.#state = { kind: 'finishing', handover, onFinished };
-    this.#context.runningClock.stop();
-    if (!this.#mustWait()) return onFinished();
-    this.#context.clients.hold();
-    // A successor may have been named.
-    this.#master.flush();
-  }
-
-  #becomeEnded(): void {
-    const { clock, clients } = this.#context;
-    assert(this.#state.kind !== 'ended', 'a leader ends once');
-    const handover = this.#handover;
-    this.#state = { kind: 'ended' };
-    clock.cancelTimer(this.#timer);
-    clients.stopLeading();
-    this.#context.runningClock.stop();
-    this.#followers.wait.end();
-    this.#leases.close();
-    handover?.wait.end();
-    this.#master.close();
-  }
-
-  /** Whether this leader is established, and is not finishing. */
-  get #isActive(): boolean {
-    const { kind } = this.#state;
-    return kind === 'broadcast' || kind === 'resigning';
-  }
-
-  get #handover(): Handover | null {
-    return this.#state.kind === 'finishing' ? this.#state.handover : null;
-  }
-
-  #mustWait(): boolean {
-    if (this.#followers.mustWait(this.#context.recent.newestZxid)) return true;
-    return this.#handover?.mustWait() === true;
-  }
-
-  #startServing(link: LearnerHandler): void {
-    if (this.#master.sync.javaLogs.keepsGap(link)) {
-      const reason = 'its log was ahead of the leader, and it gets a snapshot next time';
-      return this.#master.disconnect(link, reason);
-    }
-    this.broadcast.startServing(link);
-  }
 }
 
-/** Time between resigning and closing, ms. The last packets leave at the end of the turn. */
+/** Time between resigning and closing, ms: enough for the turn that sends the commit to end. */
 const resigningMs = 5;

@@ -15,16 +15,15 @@ import type { RunningEpoch } from '../trust/trust.ts';
 import { mayVote } from './discovery.ts';
 import type { LeaderHistory } from './leader-history.ts';
 
-type Context = Needs<'view' | 'trust' | 'membership'>;
+type Context = Needs<'trust' | 'membership'>;
 
 /** The leader that admits the learners. */
 export interface AdmittingLeader extends Pick<RunningEpoch, 'confirmQuorum' | 'epoch'> {
   readonly isDiscovering: boolean;
   readonly epochZxid: Zxid;
-  /** Whether a quorum has got the history, and the role has not ended. */
   readonly isEstablished: boolean;
-  /** See `LeaderBroadcast`. */
-  settleOffers(link: LearnerHandler): boolean;
+  readonly isActive: boolean;
+  readonly broadcast: { settleOffers(link: LearnerHandler, isActive: boolean): boolean };
 }
 
 export class LearnerAdmission {
@@ -97,7 +96,7 @@ export class LearnerAdmission {
 
   #synchronise(link: LearnerHandler): void {
     if (link.stage === LearnerStage.closed) return;
-    if (!this.#leader.settleOffers(link)) {
+    if (!this.#leader.broadcast.settleOffers(link, this.#leader.isActive)) {
       this.#ahead.add(link);
       return;
     }

@@ -25,7 +25,7 @@ import { PacketIds, type ReceivedPacket } from '../wire/quorum-packet.ts';
 import type { SessionReport } from '../wire/session-packets.ts';
 import type { QuorumRounds } from './quorum-rounds.ts';
 
-type Context = Needs<'view' | 'state' | 'recent' | 'clients' | 'counters'>;
+type Context = Needs<'state' | 'recent' | 'clients' | 'counters'>;
 
 type Preparer = Pick<WritePipeline, 'prepare' | 'prepareForwarded'>;
 type Proposer = Pick<ProposalListener, 'logMove' | 'confirmQuorum'>;
@@ -179,8 +179,8 @@ export class LearnerRequests {
 
   /**
    * Answers a revalidation, or a sync when `question` is null. The answer waits until all current
-   * proposals are committed and a quorum has confirmed that this member leads. It is sent at once
-   * when neither is pending.
+   * proposals are committed and a quorum has confirmed that this member leads. If neither is
+   * pending, the answer leaves at once.
    */
   #answerWhenConfirmed(link: LearnerHandler, question: SessionQuestion | null): string | null {
     const { recent, ensemble } = this.#context;
@@ -235,7 +235,7 @@ export class LearnerRequests {
     question.isAnswered = true;
     const session = this.#context.state.sessions.get(sessionHi, sessionLo);
     if (question.wasLocal === true && session?.isLocal === false) session.owner = link;
-    // Its closeSession is pending and may never be committed.
+    // The session's closeSession is pending and may never be committed.
     if (session?.closing === true) this.#closingSessions.add(sessionHi, sessionLo, link);
     else
       link.sendRevalidation({
@@ -267,7 +267,7 @@ export class LearnerRequests {
 
   /**
    * Returns the timeout that a learner has granted, whatever bounds this member has for its own
-   * clients. It is longer only if the learner's reports are too rare for it.
+   * clients. The result is longer only if the learner's reports are too rare for it.
    */
   #grantedTimeoutMs(timeoutMs: number): number {
     return Math.max(timeoutMs, this.#context.timeouts.reportedSessionMs);
@@ -283,7 +283,7 @@ interface SessionQuestion {
    * time of the answer, the learner becomes its owner only then.
    */
   readonly wasLocal?: boolean;
-  /** Whether its turn has come. A later confirmation would be taken for that of the next one. */
+  /** Whether the answer has left. A later confirmation would be taken for the next question's. */
   isAnswered: boolean;
 }
 

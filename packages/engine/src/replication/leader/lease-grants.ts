@@ -18,7 +18,7 @@ import { readSessionReports } from '../wire/session-packets.ts';
 import { agreedNumber } from './commit-rule.ts';
 import type { LeaderBroadcast } from './leader-broadcast.ts';
 
-type Context = Needs<'view' | 'state' | 'lease' | 'voters'>;
+type Context = Needs<'state' | 'lease' | 'voters'>;
 
 export class LeaseGrants implements TimerListener {
   readonly #context: Context;

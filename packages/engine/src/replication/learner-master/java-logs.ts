@@ -11,7 +11,7 @@ import { asZxid, counterOf, epochOf, type Zxid } from '@meerkat/protocol';
 import type { Needs } from '../state/needs.ts';
 import { type LearnerHandler, LearnerStage } from './learner-handler.ts';
 
-type Context = Needs<'state' | 'view' | 'epochs'>;
+type Context = Needs<'state' | 'epochs'>;
 
 export class JavaLogs {
   readonly #context: Context;

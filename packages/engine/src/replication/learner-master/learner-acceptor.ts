@@ -15,7 +15,7 @@ import type { ListenFailure } from '../../base/role-end-reason.ts';
 import type { Needs } from '../state/needs.ts';
 import { type LearnerHandler, LearnerStage } from './learner-handler.ts';
 
-type Context = Needs<'view' | 'peers' | 'events'>;
+type Context = Needs<'peers' | 'events'>;
 
 /** Receives the connections that learners open. */
 export interface AcceptedLearners extends PeerStreamEvents {
@@ -24,6 +24,9 @@ export interface AcceptedLearners extends PeerStreamEvents {
   readonly isClosed: boolean;
   accept(stream: PeerStreamId, from: NetworkAddress): void;
   disconnect(learner: LearnerHandler, reason: string): void;
+}
+
+export interface ListeningRole {
   /** None of this member's addresses can be listened on. */
   onListenFailed(failure: ListenFailure): void;
 }
@@ -31,13 +34,15 @@ export interface AcceptedLearners extends PeerStreamEvents {
 export class LearnerAcceptor implements PeerListenerEvents, TimerListener {
   readonly #context: Context;
   readonly #master: AcceptedLearners;
+  readonly #role: ListeningRole;
   readonly #listeners = new Map<PeerListenerId, NetworkAddress>();
   #purpose: ListenFailure['purpose'] = 'learners';
   /** Addresses that cannot be listened on now, while others can. */
   readonly #missing: NetworkAddress[] = [];
   #timer = 0;
 
-  constructor(context: Context, master: AcceptedLearners) {
+  constructor(context: Context, master: AcceptedLearners, role: ListeningRole) {
+    this.#role = role;
     this.#context = context;
     this.#master = master;
   }
@@ -88,14 +93,10 @@ export class LearnerAcceptor implements PeerListenerEvents, TimerListener {
   onPeerListenFailed(listener: PeerListenerId, reason: string): void {
     const address = this.#listeners.get(listener);
     if (this.#master.isClosed || address === undefined) return;
-    const failure: ListenFailure = {
-      code: 'listenFailed',
-      purpose: this.#purpose,
-      ...address,
-      cause: reason,
-    };
+    const purpose = this.#purpose;
+    const failure: ListenFailure = { code: 'listenFailed', purpose, ...address, cause: reason };
     this.#listeners.delete(listener);
-    if (this.#listeners.size === 0) return this.#master.onListenFailed(failure);
+    if (this.#listeners.size === 0) return this.#role.onListenFailed(failure);
     this.#context.events?.onListenFailed(failure);
     if (this.#missing.length === 0) {
       this.#timer = this.#context.clock.startTimer(retryMs, this, 0);
@@ -127,5 +128,5 @@ export class LearnerAcceptor implements PeerListenerEvents, TimerListener {
   }
 }
 
-/** Time until a missing address is tried again, ms. */
+/** Time until a missing address is tried again, ms. Long, because each failure is logged. */
 const retryMs = 5000;

@@ -71,6 +71,7 @@ const epochZxid = asZxid(2 ** 32);
 /** Returns the handler of a follower that has acknowledged NEWLEADER. */
 function syncedLink(network: Network, toFollowers?: JuteWriter): LearnerHandler {
   const events: Partial<LearnerHandlerEvents> = {
+    epoch: 1,
     epochZxid,
     onHello: (link) => {
       link.sendEpoch(1);

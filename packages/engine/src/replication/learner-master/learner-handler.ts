@@ -46,9 +46,7 @@ import {
 } from '../wire/sync-packets.ts';
 import { LearnerOutbox, type SyncStream } from './learner-outbox.ts';
 
-/**
- * The stages of a learner, in order. `learner.ts` has the states of the other side.
- */
+/** The stages of a learner, in order. `learner.ts` has the states of the other side. */
 export const LearnerStage = {
   /** Waits for FOLLOWERINFO or OBSERVERINFO. */
   hello: 0,
@@ -70,6 +68,7 @@ export type LearnerStage = (typeof LearnerStage)[keyof typeof LearnerStage];
 
 /** Handles the packets of a learner. */
 export interface LearnerHandlerEvents {
+  readonly epoch: number;
   /** The first zxid of the epoch. */
   readonly epochZxid: Zxid;
   /** The last proposal; the first zxid of the epoch before there is one. */
@@ -122,16 +121,26 @@ export interface LearnerBuffers {
  * - `ackedZxid` never falls, and names nothing that was not proposed.
  */
 export class LearnerHandler implements PacketReceiver {
+  /** The learner's FOLLOWERINFO or OBSERVERINFO. */
+  info: LearnerInfo = unknownLearner;
+  /** The last committed zxid when the learner was sent the history. */
+  syncedZxid: Zxid = asZxid(0);
+  /** The last question of `askToConfirm` that the learner has answered. */
+  confirmedArrival = 0;
+  /** The key that the stream has named, if it is the second one of a learner; else null. */
+  leaseKey: number | null = null;
+  /** Whether the learner was told to follow a successor, so that the end of its link is no loss. */
+  isSentAway = false;
   readonly stream: PeerStreamId;
   readonly address: NetworkAddress;
   readonly contact: LearnerContact;
-  /** The times until it acknowledges proposals and answers PINGs, for monitoring. */
+  /** The times until the learner acknowledges proposals and answers PINGs, for monitoring. */
   readonly ackTime: WaitingTime = new WaitingTime();
   readonly pingTime: WaitingTime = new WaitingTime();
   /** The start of the connection and the numbers of received packets, for monitoring. */
   readonly traffic = { establishedWallMs: 0, packets: 0, requests: 0 };
   readonly isRaw = false;
-  /** Whether it has reported an observer of its own that needs public session passwords. */
+  /** Whether the learner has reported an observer that needs public session passwords. */
   hasPublicObserver = false;
   readonly #peers: PeerNetwork;
   readonly #events: LearnerHandlerEvents;
@@ -140,17 +149,12 @@ export class LearnerHandler implements PacketReceiver {
   readonly #outbox: LearnerOutbox;
   readonly #helloBytesMax: number;
   #stage: LearnerStage = LearnerStage.hello;
-  #info = unknownLearner;
   #ackEpoch: AckEpoch = { lastZxid: asZxid(0), currentEpoch: -1, digest: null };
-  #syncedZxid = asZxid(0);
   #ackFromZxid = asZxid(0);
   #ackedZxid = asZxid(0);
   #askedArrival = 0;
-  #confirmedArrival = 0;
-  /** ZooKeeper's learners do not. */
+  /** Whether the learner has reported progress, which ZooKeeper never does. */
   #reportsProgress = false;
-  #leaseKey: number | null = null;
-  #isSentAway = false;
   #isPaused = false;
 
   constructor(
@@ -180,92 +184,67 @@ export class LearnerHandler implements PacketReceiver {
     return this.#stage;
   }
 
-  /** Its FOLLOWERINFO or OBSERVERINFO. The next five getters are parts of it. */
-  get info(): LearnerInfo {
-    return this.#info;
-  }
-
   get sid(): number {
-    return this.#info.sid;
+    return this.info.sid;
   }
 
   get type(): LearnerType {
-    return this.#info.type;
+    return this.info.type;
   }
 
   get acceptedEpoch(): number {
-    return this.#info.acceptedEpoch;
+    return this.info.acceptedEpoch;
   }
 
   get addition(): LearnerAddition | null {
-    return this.#info.addition;
+    return this.info.addition;
   }
 
   get claim(): HistoryClaim | null {
     return this.addition?.claim ?? null;
   }
 
-  /** The last zxid in its log, from ACKEPOCH. */
+  /** The last zxid in the learner's log, from ACKEPOCH. */
   get peerLastZxid(): Zxid {
     return this.#ackEpoch.lastZxid;
   }
 
-  /** The digest of its tree at that zxid; null when it sends none, like ZooKeeper's learners. */
+  /** The digest of the learner's tree at that zxid; null without digests, and from ZooKeeper. */
   get peerDigest(): TreeDigest | null {
     return this.#ackEpoch.digest;
   }
 
-  /** The last committed zxid when it was sent the history. */
-  get syncedZxid(): Zxid {
-    return this.#syncedZxid;
-  }
-
-  /** The zxid after which it owes ACKs. It sends none for commits before it began to serve. */
+  /** The zxid after which the learner owes ACKs: none for commits before it began to serve. */
   get owedAfterZxid(): number {
-    return Math.max(this.#ackedZxid, this.#syncedZxid, this.#ackFromZxid);
+    return Math.max(this.#ackedZxid, this.syncedZxid, this.#ackFromZxid);
   }
 
-  /** The last zxid that it has acknowledged. */
+  /** The last zxid that the learner has acknowledged. */
   get ackedZxid(): Zxid {
     return this.#ackedZxid;
   }
 
-  /** See `ConfirmingLink`. */
-  get confirmedArrival(): number {
-    return this.#confirmedArrival;
-  }
-
-  /** The key that it has named, if it is the second stream of a learner; else null. */
-  get leaseKey(): number | null {
-    return this.#leaseKey;
-  }
-
-  /** Whether it was told to follow a successor, so that the end of its link is no loss. */
-  get isSentAway(): boolean {
-    return this.#isSentAway;
-  }
-
-  /** Whether nothing is read from it, until `resume` or forever. */
+  /** Whether nothing is read from the learner, until `resume` or forever. */
   get isPaused(): boolean {
     return this.#isPaused || this.#isClosed;
   }
 
-  /** Whether it serves as a follower, so that it acknowledges proposals. */
+  /** Whether the learner serves as a follower, and so acknowledges proposals. */
   get isFollowing(): boolean {
     return this.#stage === LearnerStage.serving && this.type === 'participant';
   }
 
-  /** Whether it gets new proposals or commits. */
+  /** Whether the learner gets new proposals or commits. */
   get isForwarding(): boolean {
     return this.#stage >= LearnerStage.syncing && !this.#isClosed;
   }
 
-  /** Whether it may run ZooKeeper: it has sent none of Meerkat's additions to the handshake. */
+  /** Whether the learner may run ZooKeeper: its handshake has none of Meerkat's additions. */
   get isJava(): boolean {
-    return this.#info.schemes === null && this.peerDigest === null;
+    return this.info.schemes === null && this.peerDigest === null;
   }
 
-  /** See `LearnerOutbox`. */
+  /** Whether the history is still being sent. */
   get isStreaming(): boolean {
     return this.#outbox.isStreaming;
   }
@@ -293,7 +272,7 @@ export class LearnerHandler implements PacketReceiver {
   /** Asks once for each arrival whether the learner still holds the epoch (`EpochAgreement`). */
   askToConfirm(arrival: number): void {
     if (this.#stage !== LearnerStage.promised || arrival <= this.#askedArrival) return;
-    assert(this.#confirmedArrival <= this.#askedArrival, 'a confirmation was asked for', this.sid);
+    assert(this.confirmedArrival <= this.#askedArrival, 'a confirmation was asked for', this.sid);
     this.#askedArrival = arrival;
     writeBarePacket(this.outbox, PacketType.confirmEpoch, arrival);
   }
@@ -306,7 +285,7 @@ export class LearnerHandler implements PacketReceiver {
   /** Sends NEWLEADER behind the history up to `syncedZxid`, and then all new transactions. */
   sendNewLeader(epochZxid: Zxid, configText: string, syncedZxid: Zxid): void {
     this.#advance(LearnerStage.syncing);
-    this.#syncedZxid = syncedZxid;
+    this.syncedZxid = syncedZxid;
     writeNewLeader(this.outbox, epochZxid, configText);
     if (this.#isClosed) return;
     const { toFollowers, toObservers } = this.#master.buffers;
@@ -321,13 +300,13 @@ export class LearnerHandler implements PacketReceiver {
     writeBarePacket(this.outbox, PacketType.upToDate, -1);
   }
 
-  /** Answers its oldest syncs, unless it has left. */
+  /** Answers the oldest syncs, unless the learner has left. */
   answerSyncs(count: number): void {
     if (this.stage !== LearnerStage.serving) return;
     for (let i = 0; i < count; i++) writeBarePacket(this.outbox, PacketType.sync, 0);
   }
 
-  /** Answers a revalidation, or reports or confirms a move, unless it has left. */
+  /** Answers a revalidation, or reports or confirms a move, unless the learner has left. */
   sendRevalidation(revalidation: Revalidation): void {
     // ZooKeeper would take a confirmation for the answer, and run requests too early.
     if (revalidation.result === 'confirmed' && this.addition === null) return;
@@ -337,7 +316,7 @@ export class LearnerHandler implements PacketReceiver {
   /** Tells the learner to follow `successor`. */
   sendAway(successor: number): void {
     assert(this.#stage === LearnerStage.serving, 'only a learner that serves is sent away');
-    this.#isSentAway = true;
+    this.isSentAway = true;
     writeHandover(this.outbox, successor);
   }
 
@@ -412,7 +391,7 @@ export class LearnerHandler implements PacketReceiver {
    * Sends the packets of this turn, including the shared ones.
    * @returns false when the learner reads too slowly
    *
-   * @param catchUpBytesMax its share of the further bytes that may wait
+   * @param catchUpBytesMax the learner's share of the further bytes that may wait
    * @param memoryBytesMax limit for all that waits
    */
   flush(catchUpBytesMax = 0, memoryBytesMax: number = Infinity): boolean {
@@ -456,7 +435,7 @@ export class LearnerHandler implements PacketReceiver {
   #onFollowerInfo(packet: ReceivedPacket): void {
     const { type } = packet;
     if (type === PacketType.leaseHello) {
-      this.#leaseKey = packet.zxid;
+      this.leaseKey = packet.zxid;
       this.#isPaused = true;
       return;
     }
@@ -469,16 +448,16 @@ export class LearnerHandler implements PacketReceiver {
     }
     const { sid, protocolVersion } = info;
     if (protocolVersion < zabVersion) {
-      this.#info = { ...unknownLearner, sid };
+      this.info = { ...unknownLearner, sid };
       return this.#drop(`its protocol version ${protocolVersion} is not supported`);
     }
     if (info.isOutdated) {
-      this.#info = { ...unknownLearner, sid };
+      this.info = { ...unknownLearner, sid };
       return this.#drop(
         'it runs Meerkat before 0.7.0, which cannot follow this release. Upgrade it',
       );
     }
-    this.#info = info;
+    this.info = info;
     this.#advance(LearnerStage.epoch);
     this.#drop(this.#events.onHello(this));
   }
@@ -489,15 +468,19 @@ export class LearnerHandler implements PacketReceiver {
     if (ack === null) return this.#refuse(packet, 'ACKEPOCH with an epoch');
     this.#ackEpoch = ack;
     this.#advance(LearnerStage.promised);
+    const [{ acceptedEpoch }, { epoch }] = [this, this.#events];
+    if (acceptedEpoch > epoch) {
+      return this.#drop(`it has accepted epoch ${acceptedEpoch} and cannot join epoch ${epoch}`);
+    }
     this.#events.onEpochAccepted(this, ack.currentEpoch);
   }
 
-  /** Records a confirmation. It can arrive after other voters have completed the quorum. */
+  /** Records a confirmation, which can arrive after other voters have completed the quorum. */
   #onConfirmEpoch(packet: ReceivedPacket): void {
-    if (packet.zxid <= this.#confirmedArrival || packet.zxid > this.#askedArrival) {
+    if (packet.zxid <= this.confirmedArrival || packet.zxid > this.#askedArrival) {
       return this.#drop('it confirms the epoch, but was not asked to');
     }
-    this.#confirmedArrival = packet.zxid;
+    this.confirmedArrival = packet.zxid;
     this.#events.onEpochConfirmed?.();
   }
 

@@ -7,7 +7,6 @@
 
 import { assert, asZxid, counterOf, formatZxid, JuteWriter, type Zxid } from '@meerkat/protocol';
 import type { PeerStreamEvents, PeerStreamId } from '../../base/ports.ts';
-import type { ListenFailure } from '../../base/role-end-reason.ts';
 import { formatQuorumConfig, type QuorumConfig } from '../../quorum/quorum-config.ts';
 import { learnerDeadline } from '../liveness/deadlines.ts';
 import type { MasterExtension } from '../state/extension.ts';
@@ -17,7 +16,7 @@ import type { LeaderLink } from '../wire/quorum-packet.ts';
 import { schemeList } from '../wire/scheme-list.ts';
 import { writePing } from '../wire/session-packets.ts';
 import { writeLeaderClaim } from '../wire/sync-packets.ts';
-import { LearnerAcceptor } from './learner-acceptor.ts';
+import { LearnerAcceptor, type ListeningRole } from './learner-acceptor.ts';
 import {
   type LearnerBuffers,
   LearnerHandler,
@@ -28,19 +27,14 @@ import { learnerRefusal } from './learner-refusal.ts';
 import { LearnerSync, type SyncContext } from './learner-sync.ts';
 import { LeaseStreams } from './lease-streams.ts';
 
-export type MasterContext = Needs<
-  'peers' | 'packetLimits' | 'events' | 'clients' | 'extensions' | 'lease' | 'joinTimeout'
-> &
-  SyncContext;
+export type MasterContext = SyncContext &
+  Needs<'peers' | 'packetLimits' | 'events' | 'clients' | 'extensions' | 'lease' | 'joinTimeout'>;
 
 /** The role that learners follow. */
-export interface LearnerMasterRole extends LearnerHandlerEvents {
+export interface LearnerMasterRole extends LearnerHandlerEvents, ListeningRole {
   /** Packets of a learner were handled. */
   onPacketsHandled(): void;
-  /** A learner was disconnected. */
   onDisconnected(learner: LearnerHandler): void;
-  /** No address for learners can be listened on. */
-  onListenFailed(failure: ListenFailure): void;
 }
 
 export class LearnerMaster implements PeerStreamEvents {
@@ -49,7 +43,7 @@ export class LearnerMaster implements PeerStreamEvents {
   isClosed = false;
   readonly buffers: LearnerBuffers;
   readonly extensions: readonly MasterExtension[];
-  /** See `EnsembleLimits`. The observers of a follower get none. */
+  /** Further bytes that may wait for learners that catch up. A follower's observers get none. */
   readonly #catchUpBytesMax: number;
   readonly sync: LearnerSync;
   readonly leases: LeaseStreams;
@@ -69,7 +63,7 @@ export class LearnerMaster implements PeerStreamEvents {
     this.buffers = { toFollowers: new JuteWriter(), toObservers: new JuteWriter(), unsentBytesMax };
     this.#catchUpBytesMax = leader ? 0 : limits.catchUpBytesMax;
     this.extensions = extensions.map((extension) => extension.forMaster(this, leader));
-    this.acceptor = new LearnerAcceptor(context, this);
+    this.acceptor = new LearnerAcceptor(context, this, role);
     this.sync = new LearnerSync(context);
     this.leases = new LeaseStreams(context);
   }
@@ -117,11 +111,6 @@ export class LearnerMaster implements PeerStreamEvents {
   #olderOf(link: LearnerHandler): LearnerHandler | null {
     if (link.sid < 0) return null;
     return this.learners.find((other) => other !== link && other.sid === link.sid) ?? null;
-  }
-
-  /** See `LearnerMasterRole`. */
-  onListenFailed(failure: ListenFailure): void {
-    this.#role.onListenFailed(failure);
   }
 
   onPeerOpened(): void {}
@@ -197,12 +186,8 @@ export class LearnerMaster implements PeerStreamEvents {
     if (isHeldBack) return void this.#waiting.set(learner, resume);
     for (const extension of this.extensions) extension.onJoining?.(learner);
     const { sid, claim, peerLastZxid } = learner;
-    const isLost = trust.needsWholeHistory(
-      sid,
-      claim,
-      peerLastZxid,
-      this.sync.hasSameTree(learner),
-    );
+    const hasSameTree = this.sync.hasSameTree(learner);
+    const isLost = trust.needsWholeHistory(sid, claim, peerLastZxid, hasSameTree);
     if (this.sync.search(learner, isLost, resume)) return;
     const configText = formatQuorumConfig(config());
     this.#sendHistory(learner, configText);
@@ -212,25 +197,20 @@ export class LearnerMaster implements PeerStreamEvents {
     }
     learner.sendNewLeader(newLeaderZxid, configText, asZxid(this.#context.state.lastProcessedZxid));
     learner.contact.onHeard();
-    const zxid = formatZxid(learner.peerLastZxid);
-    this.#context.notice(
-      'syncing',
-      learner.sid,
-      `${learnerText(learner)} at ${zxid} gets a ${kind}`,
-    );
+    const text = `${learnerText(learner)} at ${formatZxid(peerLastZxid)} gets a ${kind}`;
+    this.#context.notice('syncing', sid, text);
   }
 
   /** Lets the extensions act if the role serves, and asks them again for the learners that wait. */
   onTick(isServing: boolean): void {
     if (isServing) for (const extension of this.extensions) extension.onTick?.();
     // A learner that still has to wait is added again.
-    const waiting = [...this.#waiting];
-    for (const [learner, resume] of waiting)
+    for (const [learner, resume] of Array.from(this.#waiting))
       if (this.#waiting.delete(learner) && !this.isClosed) this.#context.attempt(resume);
   }
 
   /**
-   * Sends a PING. It tells a learner for how many PINGs this member has not heard it, or was not
+   * Sends a PING, which tells a learner for how many PINGs this member has not heard it, or was not
    * heard itself. That bounds the hold of a learner without a lease.
    */
   ping(learner: LearnerHandler, zxid: number): void {
@@ -274,7 +254,7 @@ export class LearnerMaster implements PeerStreamEvents {
     this.#context.notice('schemes differ', learner.sid, text);
   }
 
-  /** Disconnects a learner whose logs cannot be sent. Its next connection gets a snapshot. */
+  /** Disconnects a learner whose logs cannot be sent. The next connection gets a snapshot. */
   onStreamFailed(learner: LearnerHandler, reason: string): void {
     this.sync.failed(learner);
     this.disconnect(learner, reason);

@@ -3,7 +3,7 @@
  * The texts tell the operator what to change.
  */
 
-import { epochsAheadDoublingsMax } from '../../base/limits.ts';
+import type { EnsembleLimits } from '../../base/limits.ts';
 import type { Needs } from '../state/needs.ts';
 import type { LearnerHandler } from './learner-handler.ts';
 
@@ -13,7 +13,7 @@ import type { LearnerHandler } from './learner-handler.ts';
  * @returns null when the learner is accepted
  */
 export function learnerRefusal(
-  context: Needs<'view' | 'epochs' | 'peers' | 'joinTimeout'>,
+  context: Needs<'epochs' | 'peers' | 'joinTimeout'>,
   link: LearnerHandler,
   rival: LearnerHandler | null,
   setsEpoch: boolean,
@@ -40,9 +40,7 @@ export function learnerRefusal(
       `on ${link.address.host} another id, in its file myid and in the server lines`
     );
   }
-  // Elections that do not end use up epochs too, so the leader believes more after each failure.
-  const doublings = Math.min(joinTimeout.failedRoles, epochsAheadDoublingsMax);
-  const aheadMax = ensemble.limits.epochsAheadMax * 2 ** doublings;
+  const aheadMax = epochsAheadMaxAfter(joinTimeout.failedRoles, ensemble.limits);
   if (setsEpoch && link.acceptedEpoch - epochs.acceptedEpoch > aheadMax) {
     return (
       `its accepted epoch ${link.acceptedEpoch} is far later than ${epochs.acceptedEpoch}. ` +
@@ -50,4 +48,12 @@ export function learnerRefusal(
     );
   }
   return null;
+}
+
+/**
+ * How far a leader believes a voter's epoch to be ahead. Elections that do not end use up epochs,
+ * so each failed role doubles the bound. Eight doublings reach an eighth of all epochs.
+ */
+export function epochsAheadMaxAfter(failedRoles: number, limits: EnsembleLimits): number {
+  return limits.epochsAheadMax * 2 ** Math.min(failedRoles, 8);
 }

@@ -35,11 +35,8 @@ import {
   StreamSequence,
 } from './sync-streams.ts';
 
-export type SyncContext = Needs<
-  'recent' | 'storage' | 'disk' | 'durableZxid' | 'epochs' | 'state' | 'view' | 'trust'
-> &
-  Needs<'counters'> &
-  StreamContext;
+export type SyncContext = StreamContext &
+  Needs<'recent' | 'storage' | 'disk' | 'durableZxid' | 'epochs' | 'state' | 'trust' | 'counters'>;
 
 export class LearnerSync {
   readonly javaLogs: JavaLogs;
@@ -139,6 +136,7 @@ export class LearnerSync {
     if (isUnproven || !this.#isReadable(plan)) plan = wholeState(lastZxid, recent);
     const isInMemory = plan.from >= recent.first && plan.from <= recent.committedEnd;
     assert(isInMemory, 'a stream continues in memory, before the proposals', plan.from);
+    assert(plan.kind !== 'TRUNC' || plan.zxid < link.peerLastZxid, 'a TRUNC cuts', plan.zxid);
     assert(plan.kind === 'SNAP' || plan.disk === (range !== null), 'a plan on disk has its logs');
     const isAllowed = this.#isAllowed(link, plan.kind);
     if (!isAllowed || plan.kind === 'SNAP') (range as LogRange | null)?.close();
@@ -170,8 +168,8 @@ export class LearnerSync {
   }
 
   /**
-   * Whether this member's tree was accepted at or after `zxid`. It may then lack transactions of a
-   * learner with the same zxid, and digests can be off, and do not cover sessions.
+   * Whether this member's tree was accepted at or after `zxid`. The tree may then lack transactions
+   * of a learner with the same zxid, and digests can be off, and do not cover sessions.
    */
   #isAccepted(zxid: Zxid): boolean {
     return zxid <= (this.#context.storage.history.record?.acceptedZxid ?? -1);

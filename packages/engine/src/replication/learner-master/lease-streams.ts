@@ -6,7 +6,7 @@ import type { Needs } from '../state/needs.ts';
 import { type LeaseReport, type LeaseRound, LeaseStream } from '../wire/lease-stream.ts';
 import { type LearnerHandler, LearnerStage } from './learner-handler.ts';
 
-type Context = Needs<'view' | 'state' | 'peers'>;
+type Context = Needs<'state' | 'peers'>;
 
 export class LeaseStreams {
   /** Receives the reports of learners that serve. Null if this member can grant no lease. */
@@ -62,7 +62,7 @@ export class LeaseStreams {
   /** Handles the bytes of a second stream. Ignores other streams. */
   receive(id: PeerStreamId, bytes: Uint8Array, start: number, end: number): void {
     const fault = this.#byId.get(id)?.receive(bytes, start, end) ?? null;
-    // Its learner notices the end, and connects again.
+    // The learner notices the end, and connects again.
     if (fault !== null) this.#context.peers.destroy(id);
   }
 

@@ -1,5 +1,5 @@
 /**
- * Chooses how a learner is brought to the leader's history (`LearnerHandler.syncFollower`).
+ * Phase 2 on the leader: chooses how a learner gets its history (`LearnerHandler.syncFollower`).
  *
  * Equal histories can end at different zxids: until its first write, the tree of a leader is at the
  * start of its epoch, and so are its snapshots. A learner with the same transactions gets an empty
@@ -13,7 +13,7 @@ import type { HistoryClaim } from '../wire/history-claim.ts';
 /** The first packet to a learner, and the data that follows it. */
 export type SyncPlan =
   /**
-   * The learner keeps its history. It gets transactions from disk if `disk`, then those in memory
+   * The learner keeps its history, and gets transactions from disk if `disk`, then those in memory
    * from number `from` on.
    */
   | { readonly kind: 'DIFF'; readonly zxid: Zxid; readonly from: number; readonly disk: boolean }
@@ -83,9 +83,9 @@ export function hasSameHistory(
 }
 
 /**
- * Whether a learner can cut proposals that a later epoch has left out. They are of an epoch that
- * has begun with a quorum, so both histories are equal up to the leader's last transaction before
- * them. But the learner also needs files that lead to that transaction:
+ * Whether a learner can cut proposals that a later epoch has left out. The proposals are of an
+ * epoch that has begun with a quorum, so both histories are equal up to the leader's last
+ * transaction before them. But the learner also needs files that lead to that transaction:
  *
  * - ZooKeeper keeps snapshots that are newer than the cut, and stops if its logs lack the place. So
  *   it gets a snapshot, as from its own leaders.

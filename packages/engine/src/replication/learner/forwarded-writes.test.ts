@@ -53,7 +53,7 @@ class World {
       },
       state: { sessions },
       config: defaultReplicaConfig,
-      ensemble: defaultEnsembleConfig,
+      limits: defaultEnsembleConfig.limits,
     };
     this.route = new ForwardedWrites({ outbox: this.outbox, runsMeerkat: false }, context);
   }

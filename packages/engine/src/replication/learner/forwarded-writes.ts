@@ -1,6 +1,6 @@
 /**
- * The writes of a learner's clients. They are forwarded to the leader as REQUEST packets, and
- * answered when their transactions are committed (`FollowerRequestProcessor.java`,
+ * Forwards the writes of a learner's clients to the leader as REQUEST packets, and answers
+ * them when their transactions are committed (`FollowerRequestProcessor.java`,
  * `CommitProcessor.java`).
  *
  * Owns the pending requests, in the order in which the leader commits them, and the syncs among
@@ -19,7 +19,6 @@ import {
   OpCode,
   type Zxid,
 } from '@meerkat/protocol';
-import type { EnsembleLimits } from '../../base/limits.ts';
 import { Queue } from '../../base/queue.ts';
 import type { ClientConnection } from '../../connections/client-connection.ts';
 import type { ReplySink } from '../../connections/reply-sink.ts';
@@ -30,7 +29,6 @@ import { RevalidationQueue } from '../../sessions/revalidation-queue.ts';
 import type { Session } from '../../sessions/session.ts';
 import type { SessionTable } from '../../sessions/session-table.ts';
 import { reportSessionEnd } from '../../transactions/report-session-end.ts';
-import type { TransactionApplier } from '../../transactions/transaction-applier.ts';
 import { int32At, typeIn } from '../../transactions/transaction-bytes.ts';
 import { transactionBytesMax } from '../../transactions/transaction-size.ts';
 import { LearnerHandler } from '../learner-master/learner-handler.ts';
@@ -72,16 +70,9 @@ export class ForwardedWrites implements WriteRoute {
   /** Approximate size of the pending requests, bytes. */
   pendingBytes = 0;
   readonly #link: LeaderLink;
-  readonly #myId: number;
-  readonly #applier: TransactionApplier;
+  readonly #context: Context;
   readonly #replies: ReplySink;
-  readonly #touchedSessions: Context['clients']['touchedSessions'];
   readonly #sessions: SessionTable;
-  /**
-   * Number of active sessions in one packet. Leaders refuse packets that are longer than
-   * transactions.
-   */
-  readonly #touchesMax: number;
   readonly #body = new JuteWriter(4096);
   /** Size of each pending request, bytes, from index `#sizesHead`. */
   #sizes: number[] = [];
@@ -94,28 +85,19 @@ export class ForwardedWrites implements WriteRoute {
   readonly #revalidations: RevalidationQueue<ClientConnection | LearnerHandler> =
     new RevalidationQueue();
   readonly #observerRequests: ObserverRequests;
-  readonly #limits: EnsembleLimits;
-  readonly #sizesKeptMax: number;
   /** Whether the outbox has the write of `#beforeSync`. */
   #isQuorumAsked = false;
 
   constructor(link: LeaderLink, context: Context) {
     this.#link = link;
-    this.#myId = context.config.serverId;
-    this.#limits = context.ensemble.limits;
-    this.#sizesKeptMax = context.config.limits.forwardedSizesKeptMax;
-    this.#observerRequests = new ObserverRequests(
-      context.config.extendedTypesEnabled,
-      this.#limits,
-    );
-    this.#applier = context.applier;
+    this.#context = context;
     this.#replies = context.clients.replies;
-    this.#touchedSessions = context.clients.touchedSessions;
     this.#sessions = context.state.sessions;
-    this.#touchesMax = Math.floor(transactionBytesMax(context.config.limits) / sessionReportBytes);
+    const { config, limits } = context;
+    this.#observerRequests = new ObserverRequests(config.extendedTypesEnabled, limits);
   }
 
-  /** See `WriteRoute`. The leader creates the transaction and sets its time. */
+  /** Sends a REQUEST. The leader creates the transaction and sets its time. */
   prepare(request: WriteRequest, reader: JuteReader, _wallMs: number): number {
     const { connection, type, xid } = request;
     const bodyStart = reader.position;
@@ -145,7 +127,7 @@ export class ForwardedWrites implements WriteRoute {
     return sequence;
   }
 
-  /** See `WriteRoute`. Asks the leader for a sync on behalf of this member. */
+  /** Asks the leader for a sync on behalf of this member. */
   confirmReads(onConfirmed: () => void): void {
     this.#beforeSync(onConfirmed);
     writeSyncRequest(this.#link.outbox);
@@ -162,7 +144,7 @@ export class ForwardedWrites implements WriteRoute {
     this.#syncAskers.push(asker);
     if (this.#link.runsMeerkat || this.#isQuorumAsked) return;
     this.#isQuorumAsked = true;
-    writeFailingRequest(this.#link.outbox, this.#myId);
+    writeFailingRequest(this.#link.outbox, this.#context.config.serverId);
   }
 
   /** Records that the outbox was sent. */
@@ -170,12 +152,11 @@ export class ForwardedWrites implements WriteRoute {
     this.#isQuorumAsked = false;
   }
 
-  /** See `WriteRoute`. */
   forwardClose(session: Session, xid: number): void {
     writeCloseRequest(this.#link.outbox, session.idHi, session.idLo, xid);
   }
 
-  /** See `WriteRoute`. The answer arrives in `onRevalidated`. */
+  /** Asks whether a session lives. The answer arrives in `onRevalidated`. */
   revalidate(connection: ClientConnection, sessionHi: number, sessionLo: number): void {
     const session = this.#sessions.get(sessionHi, sessionLo);
     // Requests that arrive through an observer from now on belong to an older connection.
@@ -197,7 +178,7 @@ export class ForwardedWrites implements WriteRoute {
 
   /** Whether more may be forwarded for observers. Otherwise nothing must be read from them. */
   get hasRoomForObservers(): boolean {
-    const { forwardedQuestionsMax } = this.#limits;
+    const { forwardedQuestionsMax } = this.#context.limits;
     const hasRoomForQuestions =
       this.#syncAskers.length < forwardedQuestionsMax &&
       this.#revalidations.count < forwardedQuestionsMax;
@@ -276,8 +257,10 @@ export class ForwardedWrites implements WriteRoute {
    * @param hasLease whether the reports of a lease have them instead
    */
   answerPing(zxid: Zxid, hasLease: boolean): void {
-    const countMax = hasLease ? 0 : this.#touchesMax;
-    writeActiveSessions(this.#link.outbox, zxid, this.#touchedSessions, countMax);
+    const { config, clients } = this.#context;
+    // Leaders refuse packets that are longer than transactions.
+    const countMax = Math.floor(transactionBytesMax(config.limits) / sessionReportBytes);
+    writeActiveSessions(this.#link.outbox, zxid, clients.touchedSessions, hasLease ? 0 : countMax);
   }
 
   /**
@@ -298,12 +281,12 @@ export class ForwardedWrites implements WriteRoute {
     if (!isOldest || (endsSession && this.pending.type !== OpCode.closeSession)) {
       this.#observerRequests.onCommitted(sessionHi, sessionLo, xid);
       if (endsSession) this.#replies.onSessionEnding(sessionHi, sessionLo);
-      this.#applier.apply(bytes, start, end, null);
+      this.#context.applier.apply(bytes, start, end, null);
       return;
     }
     const { connection } = this.pending;
     const answer = connection !== null && connection.session !== null ? this.#body.clear() : null;
-    this.#answerOldest(this.#applier.apply(bytes, start, end, answer));
+    this.#answerOldest(this.#context.applier.apply(bytes, start, end, answer));
   }
 
   /**
@@ -345,7 +328,7 @@ export class ForwardedWrites implements WriteRoute {
     assert(sizeCount === pending.count, 'a pending request has a size', sizeCount, pending.count);
     this.pendingBytes -= this.#sizes[this.#sizesHead++] as number;
     assert(sizeCount > 1 || this.pendingBytes === 0, 'only pending requests count as bytes');
-    if (this.#sizesHead === this.#sizesKeptMax) {
+    if (this.#sizesHead === this.#context.config.limits.forwardedSizesKeptMax) {
       this.#sizes = this.#sizes.slice(this.#sizesHead);
       this.#sizesHead = 0;
     }

@@ -1,7 +1,7 @@
 /**
- * Takes over the leader's history (`Learner.syncWithLeader`). The leader's first packet says how:
- * DIFF adds to this member's own history, TRUNC cuts transactions that the leader does not have,
- * SNAP replaces everything.
+ * Phase 2 on a learner: takes over the leader's history (`Learner.syncWithLeader`). One packet says
+ * how: DIFF adds to this member's own history, TRUNC cuts transactions that the leader does not
+ * have, SNAP replaces everything.
  *
  * Owns the changes to disk and memory until proposals follow. Nothing is read from the leader while
  * the disk is behind. Memory may have a mixture of both histories meanwhile. Refuses to add to a
@@ -12,7 +12,7 @@
  *   earlier roles are applied if the leader has them.
  * - A cut of such proposals leaves the tree and the held connections alone. Any other cut loads the
  *   files again.
- * - If files are lost, the proposals that stay may be in memory alone. They are applied and saved
+ * - If files are lost, the proposals that stay may be in memory alone, and so are applied and saved
  *   before the cut, while the log is open: a role that ends meanwhile leaves the tree and the vote.
  */
 
@@ -31,16 +31,14 @@ import { SnapshotReceiver } from '../wire/snapshot-stream.ts';
 import { readSharedZxid, readTruncDigest } from '../wire/sync-packets.ts';
 import { areDifferent } from '../wire/tree-digest.ts';
 
-type Context = Needs<
-  'recent' | 'storage' | 'durableZxid' | 'epochs' | 'state' | 'applier' | 'database'
-> &
-  Needs<'applyProposals' | 'enterEpoch' | 'whenStored' | 'onHistoryReplaced' | 'settleTree'> &
-  Needs<'membership' | 'clients'>;
+type Context = Needs<'recent' | 'storage' | 'durableZxid' | 'epochs' | 'state' | 'applier'> &
+  Needs<'database' | 'membership' | 'clients' | 'applyProposals' | 'enterEpoch' | 'whenStored'> &
+  Needs<'onHistoryReplaced' | 'settleTree'>;
 
 /** Receives the result of a takeover. */
 export interface TakeoverEvents {
   /** The history equals the leader's up to `lastZxid`. Proposals follow. */
-  onHistoryTaken(lastZxid: Zxid): void;
+  becomeSyncing(lastZxid: Zxid): void;
   /** The disk has finished. */
   resumeReading(): void;
   /** The takeover failed. */
@@ -58,7 +56,7 @@ type Stage =
   | 'adopting'
   | 'over';
 
-/** The content of SNAP, and the leader's epoch. See `HistoryReplacement.adopt` for `sharedZxid`. */
+/** The content of SNAP, and the leader's epoch. Files beyond `sharedZxid` are set aside. */
 interface Announced {
   readonly zxid: Zxid;
   readonly sharedZxid: Zxid | null;
@@ -73,6 +71,10 @@ interface Receiving extends Announced {
 }
 
 export class HistoryTakeover implements TimerListener {
+  /** The leader's packet that has begun the takeover. */
+  kind: 'none' | 'DIFF' | 'TRUNC' | 'SNAP' = 'none';
+  /** Whether memory differs from the disk and has to be loaded again. */
+  isMemoryStale = false;
   /** The identity to store with the history: the leader's, or the own one if it sends none. */
   identity: HistoryIdentity = noIdentity;
   /** The configuration of NEWLEADER, if the leader has sent it in advance. Java does not. */
@@ -81,24 +83,12 @@ export class HistoryTakeover implements TimerListener {
   readonly #events: TakeoverEvents;
   readonly #isTreeWrong: boolean;
   #stage: Stage = 'awaited';
-  #kind: 'none' | 'DIFF' | 'TRUNC' | 'SNAP' = 'none';
-  #isMemoryStale = false;
 
   /** @param isTreeWrong whether a snapshot has to replace all files, which may have that tree */
   constructor(context: Context, events: TakeoverEvents, isTreeWrong: boolean) {
     this.#isTreeWrong = isTreeWrong;
     this.#context = context;
     this.#events = events;
-  }
-
-  /** The first packet of the leader. */
-  get kind(): 'none' | 'DIFF' | 'TRUNC' | 'SNAP' {
-    return this.#kind;
-  }
-
-  /** Whether memory differs from the disk and has to be loaded again. */
-  get isMemoryStale(): boolean {
-    return this.#isMemoryStale;
   }
 
   /** Whether the leader is sending a snapshot instead of packets. */
@@ -140,13 +130,13 @@ export class HistoryTakeover implements TimerListener {
       if (zxid < 0 || zxid >= ownZxid) {
         this.#fail({ code: 'syncInvalid', sync: 'TRUNC', zxid });
       } else {
-        this.#kind = 'TRUNC';
+        this.kind = 'TRUNC';
         this.#beginCut(zxid, readTruncDigest(packet));
       }
     } else if (type === PacketType.snap) {
       if (zxid < 0) this.#fail({ code: 'syncInvalid', sync: 'SNAP', zxid });
       else {
-        this.#kind = 'SNAP';
+        this.kind = 'SNAP';
         const sharedZxid = this.#isTreeWrong ? asZxid(0) : readSharedZxid(packet);
         this.#context.clients.closeHeld();
         this.#closeLog(() => this.#receive({ zxid, sharedZxid, epoch }));
@@ -192,7 +182,7 @@ export class HistoryTakeover implements TimerListener {
 
   #addTo(ownZxid: Zxid): void {
     const { storage } = this.#context;
-    this.#kind = 'DIFF';
+    this.kind = 'DIFF';
     if (storage.isDistrusted) {
       return this.#fail({ code: 'historyDamaged' });
     }
@@ -249,7 +239,7 @@ export class HistoryTakeover implements TimerListener {
     const { storage, clients } = this.#context;
     const keepsTree = this.#cutsOnlyProposals(zxid);
     if (!keepsTree) clients.closeHeld();
-    this.#isMemoryStale = true;
+    this.isMemoryStale = true;
     const error = storage.replacement.truncate(zxid, keepsTree);
     if (error !== null) {
       this.#replaceTree(() => storage.replacement.giveUp(error));
@@ -278,7 +268,7 @@ export class HistoryTakeover implements TimerListener {
     storage.open(zxid);
     this.#context.durableZxid = zxid;
     this.#context.settleTree();
-    this.#isMemoryStale = false;
+    this.isMemoryStale = false;
   }
 
   #replaceTree(replace: () => void): void {
@@ -286,7 +276,7 @@ export class HistoryTakeover implements TimerListener {
     replace();
     this.#context.onHistoryReplaced();
     this.#context.settleTree();
-    this.#isMemoryStale = false;
+    this.isMemoryStale = false;
   }
 
   #checkCut(zxid: Zxid, digest: TreeDigest | null): void {
@@ -307,7 +297,7 @@ export class HistoryTakeover implements TimerListener {
     const { database, config, clock, limits, storage } = this.#context;
     const stepBytes = config.limits.snapshotPartialStepBytes;
     const [{ zxid }, itemBytesMax] = [announced, storedItemBytesMax(config.limits)];
-    this.#isMemoryStale = true;
+    this.isMemoryStale = true;
     const snapshot = new SnapshotReceiver(database, zxid, itemBytesMax, limits, stepBytes);
     const file = new ReceivedSnapshot(zxid, database, (bytes) => {
       if (this.#isTooMuch(bytes)) clock.startTimer(1, this, 0);
@@ -323,7 +313,7 @@ export class HistoryTakeover implements TimerListener {
   /** Replaces the old history on disk with the complete snapshot. */
   #adopt({ zxid, sharedZxid, epoch }: Announced): void {
     const { storage, recent, state } = this.#context;
-    assert(this.#isMemoryStale, 'a snapshot differs from the disk until it is adopted');
+    assert(this.isMemoryStale, 'a snapshot differs from the disk until it is adopted');
     this.#stage = 'adopting';
     recent.clear();
     assert(state.lastProcessedZxid === zxid, 'a snapshot ends at the zxid of SNAP');
@@ -335,7 +325,7 @@ export class HistoryTakeover implements TimerListener {
     if (config !== null) this.#context.membership.propose(config);
     storage.replacement.adopt(sharedZxid, (error) => {
       if (error === null) {
-        this.#isMemoryStale = false;
+        this.isMemoryStale = false;
         // The snapshot contains everything that the epoch began with. If this member stayed in an
         // older epoch after losing its disk, it would rank below an older history, and could help
         // to elect that one without the transactions that its lost disk had acknowledged.
@@ -356,10 +346,10 @@ export class HistoryTakeover implements TimerListener {
   }
 
   #succeed(lastZxid: Zxid): void {
-    assert(!this.#isMemoryStale, 'memory has the history that was taken over', lastZxid);
-    assert(this.#kind !== 'none', 'a history is taken after DIFF, TRUNC or SNAP');
+    assert(!this.isMemoryStale, 'memory has the history that was taken over', lastZxid);
+    assert(this.kind !== 'none', 'a history is taken after DIFF, TRUNC or SNAP');
     this.#stage = 'over';
-    this.#events.onHistoryTaken(lastZxid);
+    this.#events.becomeSyncing(lastZxid);
   }
 
   #fail(reason: RoleEndReason): void {

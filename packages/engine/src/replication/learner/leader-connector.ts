@@ -1,8 +1,7 @@
 /**
- * Connects to the elected leader (`Learner.connectToLeader`). Dials all its addresses at once, up
- * to five times. The first stream that opens is used. A proxy
- * opens streams in the place of a leader that does not listen yet, so an attempt has succeeded only
- * when the leader has answered.
+ * Connects to the elected leader (`Learner.connectToLeader`). Dials all its addresses at once, and
+ * uses the first stream that opens. A proxy opens streams in the place of a leader that does not
+ * listen yet, so an attempt has succeeded only when the leader has answered.
  */
 
 import { assert } from '@meerkat/protocol';
@@ -14,7 +13,7 @@ import type {
 } from '../../base/ports.ts';
 import type { Needs } from '../state/needs.ts';
 
-type Context = Needs<'view' | 'peers' | 'clients'>;
+type Context = Needs<'peers' | 'clients'>;
 
 /** Receives the result. */
 interface LeaderConnectorEvents extends PeerStreamEvents {
@@ -118,4 +117,5 @@ export class LeaderConnector implements TimerListener {
   }
 }
 
+/** The number of ZooKeeper's `Learner.connectToLeader`. */
 const attemptsMax = 5;

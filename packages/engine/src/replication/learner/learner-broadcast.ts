@@ -1,11 +1,10 @@
 /**
- * The learner's side of the broadcast (`Follower.processPacket`, `Observer.processPacket`).
- * Proposals go into the log, commits are applied, and durable proposals are acknowledged, each in
- * the leader's order. A proposal that the leader has offered is applied when it is acknowledged
- * (`EarlyCommits`).
+ * Phase 3 on a learner (`Follower.processPacket`, `Observer.processPacket`): logs each PROPOSAL,
+ * sends an ACK when it is durable, and applies it at its COMMIT. An observer sends no ACK, and gets
+ * proposal and commit in one INFORM.
  *
- * Disconnects from a leader that leaves out a transaction, commits another one than the oldest
- * proposal, or lets too many proposals wait for their commit.
+ * The learner disconnects from a leader that leaves out a transaction, commits another one than the
+ * oldest proposal, or lets too many proposals wait for their commit.
  */
 
 import { assert, asZxid, OpCode, type Zxid } from '@meerkat/protocol';
@@ -37,15 +36,11 @@ export interface BroadcastHost {
   disconnect(reason: RoleEndReason, nextLeader?: number): void;
 }
 
-type CommitRoute = Pick<ForwardedWrites, 'applyCommitted'>;
-
-type Reconfigurations = Pick<LearnerMembership, 'propose' | 'store' | 'activate'>;
-
 export class LearnerBroadcast {
   readonly #context: Context;
   readonly #link: LeaderLink;
-  readonly #route: CommitRoute;
-  readonly #membership: Reconfigurations;
+  readonly #route: ForwardedWrites;
+  readonly #membership: LearnerMembership;
   readonly #follower: BroadcastHost;
   readonly #shape: TransactionShape;
   /** The last transaction of this member, including proposals. */
@@ -66,8 +61,8 @@ export class LearnerBroadcast {
   constructor(
     context: Context,
     link: LeaderLink,
-    route: CommitRoute,
-    membership: Reconfigurations,
+    route: ForwardedWrites,
+    membership: LearnerMembership,
     follower: BroadcastHost,
   ) {
     this.#context = context;
@@ -95,11 +90,6 @@ export class LearnerBroadcast {
     this.#ackFrom = oldest === recent.end ? asZxid(this.#lastZxid + 1) : recent.zxidOf(oldest);
   }
 
-  /** Whether the log still lacks transactions that get no ACK: those committed during a SNAP. */
-  get isCatchingUp(): boolean {
-    return this.#context.durableZxid < Math.min(this.#ackFrom - 1, this.#loggedZxid);
-  }
-
   /** Writes a proposal to the log, after checking that no transaction before it is missing. */
   propose(packet: ReceivedPacket): void {
     const { storage, recent, ensemble } = this.#context;
@@ -116,7 +106,8 @@ export class LearnerBroadcast {
     if (recent.outstandingBytes > ensemble.limits.uncommittedBytesMax) {
       return this.#follower.disconnect({ code: 'commitsMissing' });
     }
-    // From now on a new configuration counts in elections as well. Its file comes before the log.
+    // From now on a new configuration counts in elections as well, and its file comes before the
+    // log.
     const isReconfig = typeIn(bytes, start) === OpCode.reconfig;
     if (isReconfig && !this.#membership.propose(configTextIn(bytes, start, dataEnd))) {
       return this.#follower.disconnect({ code: 'configurationInvalid' });
@@ -133,30 +124,21 @@ export class LearnerBroadcast {
     this.#context.clients.countAge(this.#context.counters.proposalLatency, bytes, start);
   }
 
-  /** Handles EARLYCOMMIT. */
-  takeOffer(packet: ReceivedPacket): void {
-    if (packet.zxid > this.#lastZxid) return this.#follower.refuse(packet);
-    this.#offeredZxid = packet.zxid;
-    this.commitEarly();
-  }
-
-  /** Whether the oldest proposal is both offered and acknowledged. */
-  get canCommitEarly(): boolean {
-    const { recent } = this.#context;
-    if (recent.outstandingCount === 0 || this.#follower.isOver) return false;
-    const zxid = recent.zxidOf(recent.committedEnd);
-    return zxid <= this.#offeredZxid && zxid < this.#ackFrom;
-  }
-
-  /** Applies all such proposals. */
-  commitEarly(): void {
-    const { recent } = this.#context;
-    while (this.canCommitEarly) {
-      const zxid = recent.zxidOf(recent.committedEnd);
-      assert(zxid <= this.#context.durableZxid, 'an early commit is durable here', zxid);
-      this.commit(zxid);
-      this.#earlyZxid = zxid;
+  /** Acknowledges the durable proposals: each one to ZooKeeper, and only the last to Meerkat. */
+  acknowledge(durable: Zxid): void {
+    const { recent, durableZxid } = this.#context;
+    const { outbox, runsMeerkat } = this.#link;
+    const fromZxid = this.#ackFrom;
+    assert(durable <= durableZxid, 'an ACK names a durable proposal', durable, durableZxid);
+    assert(!this.isWithoutLog, 'a member without a log acknowledges nothing');
+    for (let number = recent.numberFrom(this.#ackFrom); number < recent.end; number++) {
+      const zxid = recent.zxidOf(number);
+      if (zxid > durable) break;
+      if (!runsMeerkat) writeBarePacket(outbox, PacketType.ack, zxid);
+      this.#ackFrom = asZxid(zxid + 1);
     }
+    if (!runsMeerkat || this.#ackFrom === fromZxid) return;
+    writeBarePacket(outbox, PacketType.ack, this.#ackFrom - 1);
   }
 
   /** Applies the oldest proposal, which is committed. Skips one that was committed early. */
@@ -182,6 +164,18 @@ export class LearnerBroadcast {
     this.#committedBytes += end - start;
   }
 
+  /** Reports the commits of this turn to the snapshot schedule. */
+  countCommitted(): void {
+    if (this.#committedCount === 0) return;
+    const count = this.#committedCount;
+    assert(this.#committedBytes >= count, 'each committed transaction has counted its bytes');
+    this.#committedCount = 0;
+    this.#context.storage.onCommitted(count, this.#committedBytes);
+    this.#committedBytes = 0;
+  }
+
+  // Plain ZAB ends here. Reconfigurations and early commits follow.
+
   /**
    * Handles the commit of a reconfiguration, once that is stored. Disconnects when it changes the
    * leader or this member's role.
@@ -206,30 +200,34 @@ export class LearnerBroadcast {
     });
   }
 
-  /** Acknowledges the durable proposals: each one to ZooKeeper, and only the last to Meerkat. */
-  acknowledge(durable: Zxid): void {
-    const { recent, durableZxid } = this.#context;
-    const { outbox, runsMeerkat } = this.#link;
-    const fromZxid = this.#ackFrom;
-    assert(durable <= durableZxid, 'an ACK names a durable proposal', durable, durableZxid);
-    assert(!this.isWithoutLog, 'a member without a log acknowledges nothing');
-    for (let number = recent.numberFrom(this.#ackFrom); number < recent.end; number++) {
-      const zxid = recent.zxidOf(number);
-      if (zxid > durable) break;
-      if (!runsMeerkat) writeBarePacket(outbox, PacketType.ack, zxid);
-      this.#ackFrom = asZxid(zxid + 1);
-    }
-    if (!runsMeerkat || this.#ackFrom === fromZxid) return;
-    writeBarePacket(outbox, PacketType.ack, this.#ackFrom - 1);
+  /** Handles EARLYCOMMIT: the proposals up to its zxid lack only this follower's ACK. */
+  takeOffer(packet: ReceivedPacket): void {
+    if (packet.zxid > this.#lastZxid) return this.#follower.refuse(packet);
+    this.#offeredZxid = packet.zxid;
+    this.commitEarly();
   }
 
-  /** Reports the commits of this turn to the snapshot schedule. */
-  countCommitted(): void {
-    if (this.#committedCount === 0) return;
-    const count = this.#committedCount;
-    assert(this.#committedBytes >= count, 'each committed transaction has counted its bytes');
-    this.#committedCount = 0;
-    this.#context.storage.onCommitted(count, this.#committedBytes);
-    this.#committedBytes = 0;
+  /** Whether the oldest proposal is both offered and acknowledged. */
+  get canCommitEarly(): boolean {
+    const { recent } = this.#context;
+    if (recent.outstandingCount === 0 || this.#follower.isOver) return false;
+    const zxid = recent.zxidOf(recent.committedEnd);
+    return zxid <= this.#offeredZxid && zxid < this.#ackFrom;
+  }
+
+  /** Applies the proposals that are both offered and acknowledged. */
+  commitEarly(): void {
+    const { recent } = this.#context;
+    while (this.canCommitEarly) {
+      const zxid = recent.zxidOf(recent.committedEnd);
+      assert(zxid <= this.#context.durableZxid, 'an early commit is durable here', zxid);
+      this.commit(zxid);
+      this.#earlyZxid = zxid;
+    }
+  }
+
+  /** Whether the log still lacks transactions that get no ACK: those committed during a SNAP. */
+  get isCatchingUp(): boolean {
+    return this.#context.durableZxid < Math.min(this.#ackFrom - 1, this.#loggedZxid);
   }
 }

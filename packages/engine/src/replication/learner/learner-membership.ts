@@ -33,7 +33,7 @@ export class LearnerMembership {
     return config !== null;
   }
 
-  /** See `Membership.store`. */
+  /** Begins to write the file of a committed configuration. */
   store(text: string): void {
     const config = readConfigText(text);
     if (config !== null) this.#context.membership.store(config);

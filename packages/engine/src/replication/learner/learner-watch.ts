@@ -2,8 +2,8 @@
  * Records what a learner has heard of its leader, and applies the deadlines of `liveness/`.
  *
  * A learner that misses a round *suspects* its leader, and says so in its vote, as in the pre-vote
- * of raft. It goes on serving, and takes that back with the leader's next byte. So only a quorum
- * can leave a leader before `syncLimit`, and a member with a bad link deposes none.
+ * of raft. The learner goes on serving, and takes that back with the leader's next byte. So only a
+ * quorum can leave a leader before `syncLimit`, and a member with a bad link deposes none.
  */
 
 import { assert } from '@meerkat/protocol';
@@ -16,14 +16,14 @@ import type { Needs } from '../state/needs.ts';
 import { parseClaimFields } from '../wire/history-claim.ts';
 import type { LeaseRound } from '../wire/lease-stream.ts';
 
-type Context = Needs<'view' | 'trust' | 'voters' | 'state' | 'member'> &
-  Needs<'lease' | 'joinTimeout' | 'diskDeadline'>;
+type Context = Needs<'trust' | 'voters' | 'state' | 'member' | 'lease'> &
+  Needs<'joinTimeout' | 'diskDeadline'>;
 
 /** The learner that watches its leader. */
 export interface WatchingLearner {
   /** `receiving` begins with the leader's claim, so it never does for ZooKeeper. */
   readonly step: 'dialling' | 'registering' | 'receiving' | 'synced' | 'serving';
-  /** Whether it reads nothing, because its own disk works. */
+  /** Whether the learner reads nothing, because its own disk works. */
   readonly isPaused: boolean;
   dialFailure(cause: string): LearnerEndReason;
   disconnect(reason: LearnerEndReason): void;
@@ -42,7 +42,7 @@ export class LearnerWatch {
   #heardMs: number;
   /** The leader's last round, and the timeout in it. */
   #round = { heardMs: 0, timeoutMs: 0, roundMs: 0 };
-  /** The last round that it has begun late, and half the shortest session timeout at that time. */
+  /** The leader's last late round, and half the shortest session timeout at that time. */
   #late = { heardMs: -1, leaseMs: 0 };
   #suspicion: Suspicion | null = null;
   #leaseFailure: LearnerEndReason | null = null;
@@ -54,14 +54,14 @@ export class LearnerWatch {
     this.#heardMs = context.clock.monotonicMs();
   }
 
-  /** The flag in its votes. A member that is still joining counts for the others' quorum too. */
+  /** The flag in the votes. A member that is still joining counts for the others' quorum too. */
   get suspectsLeader(): boolean {
     const joiningMs = this.#learner.step === 'serving' ? 0 : this.#context.timeouts.leaderMs;
     const timeoutMs = this.#round.timeoutMs || joiningMs;
     return timeoutMs > 0 && this.#silentMs >= suspicionShare * timeoutMs;
   }
 
-  /** Whether it suspects its leader, and has not heard that a quorum does. */
+  /** Whether the learner suspects its leader, and has not heard that a quorum does. */
   get needsVotes(): boolean {
     return this.#suspicion?.agreedMs === Infinity;
   }
@@ -91,7 +91,7 @@ export class LearnerWatch {
     this.#context.runningClock.checkSoon();
   }
 
-  /** See `RunningClock.watch`. */
+  /** Acts on the deadlines that have passed, and returns the time until the next, ms. */
   check(): number {
     const { runningClock, timeouts, lease, diskDeadline } = this.#context;
     const { step, isPaused } = this.#learner;
@@ -135,7 +135,7 @@ export class LearnerWatch {
       if (!hasLeft && parseClaimFields(vote.claimText).suspectsLeader !== true) continue;
       agreeing.push(sid);
       if (!hasLeft) sharers.add(sid);
-      // It has left because of this silence, and must not wait for the others.
+      // The voter has left because of this silence, and must not wait for the others.
       else if (sharers.has(sid)) agreedMs = 0;
     }
     const canElect = trust.admit(agreeing) === 'continues';

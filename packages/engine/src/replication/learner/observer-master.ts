@@ -25,9 +25,9 @@ import type { LeaseRenewal } from './lease-renewal.ts';
 import type { ProgressReports } from './progress-reports.ts';
 
 export class ObserverMaster implements LearnerMasterRole, TimerListener {
+  readonly epoch: number;
   readonly requests: RequestHandler = this;
   readonly #context: MasterContext;
-  readonly #epoch: number;
   readonly #forwardedWrites: ForwardedWrites;
   readonly #reports: ProgressReports;
   readonly master: LearnerMaster;
@@ -44,7 +44,7 @@ export class ObserverMaster implements LearnerMasterRole, TimerListener {
     reports: ProgressReports,
   ) {
     this.#context = context;
-    this.#epoch = epoch;
+    this.epoch = epoch;
     this.#forwardedWrites = route;
     this.#reports = reports;
     this.master = new LearnerMaster(context, this, leader);
@@ -52,7 +52,7 @@ export class ObserverMaster implements LearnerMasterRole, TimerListener {
 
   /** The first zxid of the epoch: NEWLEADER and its ACK carry it. */
   get epochZxid(): Zxid {
-    return makeZxid(this.#epoch, 0);
+    return makeZxid(this.epoch, 0);
   }
 
   /** The newest transaction that an observer can have received. */
@@ -68,7 +68,7 @@ export class ObserverMaster implements LearnerMasterRole, TimerListener {
   start(renewal: LeaseRenewal | null): void {
     const { clock, timeouts, epochs } = this.#context;
     renewal?.relay(this.master.leases);
-    assert(epochs.currentEpoch === this.#epoch, 'a follower passes on its own epoch', this.#epoch);
+    assert(epochs.currentEpoch === this.epoch, 'a follower passes on its own epoch', this.epoch);
     this.listen();
     this.#timer = clock.startTimer(timeouts.pingMs, this, 0);
   }
@@ -130,7 +130,7 @@ export class ObserverMaster implements LearnerMasterRole, TimerListener {
     const refusal = this.master.refusalOf(link, false) ?? trust.refusalOf(link.claim, true);
     if (refusal !== null) return refusal;
     this.master.replaceOlder(link);
-    link.sendEpoch(this.#epoch);
+    link.sendEpoch(this.epoch);
     return null;
   }
 
@@ -139,10 +139,6 @@ export class ObserverMaster implements LearnerMasterRole, TimerListener {
    */
   onEpochAccepted(link: LearnerHandler): void {
     const { state } = this.#context;
-    if (link.acceptedEpoch > this.#epoch) {
-      const text = `it has accepted epoch ${link.acceptedEpoch} and cannot join epoch ${this.#epoch}`;
-      return this.master.disconnect(link, text);
-    }
     const isAhead = link.peerLastZxid > state.lastProcessedZxid;
     // The first zxid of an epoch is no transaction that could be missing here.
     if (!isAhead || counterOf(link.peerLastZxid) === 0) this.#synchronise(link);
@@ -182,7 +178,7 @@ export class ObserverMaster implements LearnerMasterRole, TimerListener {
     const waitMs = Math.min(timeouts.syncLimitMs, timeouts.initLimitMs);
     for (const link of this.#ahead) {
       // A voter that has restarted as an observer may have one of the two copies of a commit.
-      if (view.isVoter(link.sid) && epochOf(link.peerLastZxid) === this.#epoch) continue;
+      if (view.isVoter(link.sid) && epochOf(link.peerLastZxid) === this.epoch) continue;
       // No quorum counts the other transactions beyond this follower's, so they are truncated.
       if (runningClock.ageMs(link.contact.heardMs) >= waitMs) this.#synchronise(link);
     }

@@ -3,9 +3,9 @@
  * wait behind the data, so the learner reports its progress unasked, and the leader starts its time
  * limits again.
  *
- * Those limits also bound how late a client learns that its session has ended. So a learner that
- * reports while it serves also sends a sync. Until that is answered, the end of a session may be
- * waiting behind the data. After `syncLimit`, the learner is *far behind*, and keeps no clients
+ * The leader's limits also bound how late a client learns that its session has ended. So a learner
+ * that reports while it serves also sends a sync. Until that is answered, the end of a session may
+ * be waiting behind the data. After `syncLimit`, the learner is *far behind*, and keeps no clients
  * until a sync is answered in time. That covers what a lease does not: paused clients.
  */
 
@@ -18,6 +18,8 @@ import type { ForwardedWrites } from './forwarded-writes.ts';
 type Context = Needs<'storage' | 'clients' | 'lease'>;
 
 export class ProgressReports {
+  /** Whether a sync has waited for `syncLimit`, and none has been answered in time since. */
+  isFarBehind = false;
   readonly #context: Context;
   readonly #link: LeaderLink;
   readonly #route: ForwardedWrites;
@@ -28,7 +30,6 @@ export class ProgressReports {
   #isPinged = true;
   /** Since when a sync is pending, at first from the last PING; null when none is. */
   #behindMs: number | null = null;
-  #isFarBehind = false;
 
   constructor(
     context: Context,
@@ -40,11 +41,6 @@ export class ProgressReports {
     this.#link = link;
     this.#route = route;
     this.#broadcast = broadcast;
-  }
-
-  /** Whether a sync has waited for `syncLimit`, and none has been answered in time since. */
-  get isFarBehind(): boolean {
-    return this.#isFarBehind;
   }
 
   /** Records that bytes have arrived, or that the log has advanced. */
@@ -78,11 +74,11 @@ export class ProgressReports {
     assert(isServing || this.#behindMs === null, 'only a learner with clients sends a sync');
     if (isDue) writeBarePacket(this.#link.outbox, PacketType.progress, 0);
     if (isDue && isServing && this.#behindMs === null) this.#sendSync(lease.pingedMs);
-    if (this.#isSyncLate && !this.#isFarBehind) {
-      this.#isFarBehind = true;
+    if (this.#isSyncLate && !this.isFarBehind) {
+      this.isFarBehind = true;
       this.#context.notice('far behind', null, farBehindText);
     }
-    if (this.#isFarBehind) clients.closeDependent('the member is far behind its leader');
+    if (this.isFarBehind) clients.closeDependent('the member is far behind its leader');
     if (isDue || this.isFarBehind) this.#context.endTurn();
   }
 
@@ -97,7 +93,7 @@ export class ProgressReports {
       assert(this.#behindMs !== null, 'one sync measures the delay');
       if (this.#isSyncLate) return this.#sendSync(this.#context.clock.monotonicMs());
       this.#behindMs = null;
-      this.#isFarBehind = false;
+      this.isFarBehind = false;
     });
   }
 }

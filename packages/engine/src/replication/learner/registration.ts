@@ -9,7 +9,7 @@ import { schemeList } from '../wire/scheme-list.ts';
 import { type AckEpoch, type LearnerInfo, zabVersion } from '../wire/sync-packets.ts';
 
 type Context = Needs<
-  'epochs' | 'lastZxid' | 'recent' | 'state' | 'view' | 'backoff' | 'trust' | 'extensions'
+  'epochs' | 'lastZxid' | 'recent' | 'state' | 'backoff' | 'trust' | 'extensions'
 >;
 
 /** Returns FOLLOWERINFO or OBSERVERINFO. */

@@ -1,9 +1,9 @@
 /**
- * Limits how long a new leader keeps its quorum waiting for its own disk. It stores each step of
- * joining while its followers do, so it sees whether it is slower than they are. It may take twice
+ * Limits how long a new leader keeps its quorum waiting for its own disk. The leader stores each
+ * step of joining while its followers do, so it sees whether it is slower, and may take twice
  * the time of the fastest quorum without it, because the next leader would wait for that one too.
  *
- * Beyond that, all steps share the timeout of joining. They share only `joinSilenceMs` if the
+ * Beyond that, all steps share the timeout of joining, or only `joinSilenceMs` if the
  * followers can do without this leader, and have not elected it again after a failure.
  */
 import { assert } from '@meerkat/protocol';

@@ -13,7 +13,7 @@ import type { Timeouts } from './timeouts.ts';
 export const memberTimers = ['pause', 'gracePeriod', 'wait'] as const;
 export type MemberTimer = (typeof memberTimers)[number];
 
-/** The part of `MemberContext` that its own parts use. They cannot import it without a cycle. */
+/** The part of `MemberContext` that its own parts use. For these, `Needs` would be a cycle. */
 export interface MemberServices {
   readonly config: ReplicaConfig;
   readonly ensemble: EnsembleConfig;

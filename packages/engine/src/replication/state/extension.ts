@@ -19,7 +19,7 @@ export interface Extension {
   forMaster(master: Master, leader: LeaderLink | null): MasterExtension;
 }
 
-/** The hooks of a feature in a leader or an observer master. They end with that role. */
+/** The hooks of a feature in a leader or an observer master, which end with that role. */
 export interface MasterExtension {
   /** Returns the fields for a CLAIM. */
   announce(): Partial<LeaderCapabilities>;

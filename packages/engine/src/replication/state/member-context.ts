@@ -1,19 +1,12 @@
 import { assert, asZxid, epochOf, type Zxid } from '@meerkat/protocol';
 import type { EnsembleConfig } from '../../base/ensemble-config.ts';
 import type { EnsembleLimits } from '../../base/limits.ts';
-import {
-  type Clock,
-  type Disk,
-  DiskError,
-  type PeerNetwork,
-  type Ports,
-  type Random,
-  type TimerListener,
-} from '../../base/ports.ts';
+import type { Clock, Disk, PeerNetwork, Ports, Random, TimerListener } from '../../base/ports.ts';
+import { DiskError } from '../../base/ports.ts';
 import type { ReplicaConfig } from '../../base/replica-config.ts';
 import type { MemberFailure, RoleEndReason, StuckDisk } from '../../base/role-end-reason.ts';
 import type { Database } from '../../database/database.ts';
-import type { ReplicaEvents } from '../../database/replica-events.ts';
+import type { ReplicaEvents, RoleDetail } from '../../database/replica-events.ts';
 import type { ReplicaStorage } from '../../database/replica-storage.ts';
 import { formatQuorumConfig, type QuorumConfig } from '../../quorum/quorum-config.ts';
 import type { QuorumView } from '../../quorum/quorum-view.ts';
@@ -46,37 +39,46 @@ import { Membership, type MembershipChange } from './membership.ts';
 import { Preference } from './preference.ts';
 import { RecentTransactions } from './recent-transactions.ts';
 
-/** State and services that all roles of a member share. Outlives each role. */
+/** State and services that all roles of a member share. Other classes get parts of it (`Needs`). */
 export class MemberContext implements MemberServices {
+  // The state of ZAB. The paper's *history* is the log on disk, whose end `recent` also has.
+  /** The last epoch that this member has accepted, and the last whose whole history it has. */
+  readonly epochs: EpochStore;
+  /** The last committed transactions, and behind them all proposals. Numbered consecutively. */
+  readonly recent: RecentTransactions;
+  /** The tree and the sessions, to which `applier` has applied all up to `lastProcessedZxid`. */
   readonly state: ReplicaState;
   readonly applier: TransactionApplier;
-  readonly database: Database;
+  /** The log and the snapshots, and `files`: the small ones, such as those of the epochs. */
   readonly storage: ReplicaStorage;
+  /** The zxid up to which the log is durable. */
+  durableZxid: Zxid = asZxid(0);
+  /** The configuration in force, and a proposed one. A quorum has to be one of each. */
+  readonly membership: Membership;
+
+  readonly clients: ClientService;
+  readonly extensions: Extension[] = [];
+  /** Says which voters count after disks were lost or mixed up. In plain ZAB, all do. */
+  readonly trust: Trust;
+  readonly voters: HeardVoters = new HeardVoters(this);
+  /** The next four only decide when a member gives up a client, an attempt or the leadership. */
+  readonly lease: ClientService['lease'];
+  readonly joinTimeout: JoinTimeout = new JoinTimeout(this);
+  readonly backoff: Backoff = new Backoff(this);
+  readonly preference: Preference;
+
   readonly config: ReplicaConfig;
   readonly ensemble: EnsembleConfig;
-  /** The limits of `ensemble`, with the defaults of those that it leaves out. */
   readonly limits: EnsembleLimits;
+  readonly packetLimits: LearnerHandlerLimits;
   readonly timeouts: Timeouts;
   readonly clock: Clock;
   readonly runningClock: RunningClock;
   readonly peers: PeerNetwork;
   readonly disk: Disk;
   readonly random: Random;
-  readonly epochs: EpochStore;
-  readonly voters: HeardVoters = new HeardVoters(this);
-  readonly trust: Trust;
-  readonly clients: ClientService;
-  readonly lease: ClientService['lease'];
-  readonly extensions: Extension[] = [];
-  readonly joinTimeout: JoinTimeout = new JoinTimeout(this);
-  readonly backoff: Backoff = new Backoff(this);
-  readonly preference: Preference;
-  readonly recent: RecentTransactions;
-  readonly packetLimits: LearnerHandlerLimits;
+  readonly database: Database;
   readonly counters: MemberCounters = new MemberCounters();
-  readonly membership: Membership;
-  /** Zxid of the last durable transaction. Roles only read it. */
-  durableZxid: Zxid = asZxid(0);
   /** The last leader that this member has left because of its digests (`TreeCheck`). */
   contradicted: { readonly leader: number; readonly epoch: number } | null = null;
   readonly events: ReplicaEvents['ensemble'];
@@ -182,9 +184,7 @@ export class MemberContext implements MemberServices {
     return !applier.isContradicted;
   }
 
-  /**
-   * Reports that the log was cut or the history replaced: the durable history ends with the tree.
-   */
+  /** Reports that the log was cut or replaced: the durable history ends with the tree. */
   onHistoryReplaced(): void {
     this.durableZxid = asZxid(this.state.lastProcessedZxid);
     // A loaded tree has the configuration of its snapshot, not this member's (ZOOKEEPER-2819).
@@ -325,23 +325,11 @@ export interface MemberParts
   readonly events: ReplicaEvents;
 }
 
-/** How a role has begun to serve. */
-export interface ServingDetail {
-  readonly epoch: number;
-  readonly sync: 'none' | 'DIFF' | 'TRUNC' | 'SNAP';
-  /** See `SessionLease`. */
-  readonly hasLease: boolean;
-}
-
 /** Receives the events of a role. */
 export interface RoleEvents {
-  /** The role serves clients from now on. */
-  onServing(detail: ServingDetail): void;
-  /**
-   * The role has ended.
-   *
-   * @param nextLeader the leader that the former one has designated; else null
-   */
+  /** The role serves clients from now on. `sync` says how it has got its history. */
+  onServing(sync: RoleDetail['sync'], hasLease: boolean): void;
+  /** The role has ended. `nextLeader` is the one that the former leader has designated, or null. */
   onRoleEnded(reason: RoleEndReason, nextLeader: number | null): void;
   /** Another configuration is in force, and in the tree or about to be. */
   onMembersChanged(change: MembershipChange): void;

@@ -1,6 +1,6 @@
 /**
- * The fields that a learner and its leader add to their claims (`history-claim.ts`). They share one
- * JSON object with the claim, so a member that does not know a field ignores it.
+ * The fields that a learner and its leader add to their claims (`history-claim.ts`). Fields and
+ * claim share one JSON object, so a member that does not know a field ignores it.
  */
 import type { JuteReader, JuteWriter } from '@meerkat/protocol';
 import {
@@ -18,11 +18,11 @@ import {
 
 /** The extensions of ZooKeeper's protocol that depend on a learner's keys. */
 export interface LearnerCapabilities {
-  /** It would prepare Keeper's writes as a leader. */
+  /** The learner would prepare Keeper's writes as a leader. */
   readonly takesKeeperWrites: boolean;
-  /** It takes offers of early commits (`EarlyCommits`). */
+  /** The learner takes offers of early commits (`EarlyCommits`). */
   readonly commitsEarly: boolean;
-  /** It resumes sessions with secret passwords (`PasswordMembers`). */
+  /** The learner resumes sessions with secret passwords (`PasswordMembers`). */
   readonly takesSecretPasswords: boolean;
 }
 
@@ -30,7 +30,7 @@ export interface LearnerCapabilities {
 export interface LeaderCapabilities {
   /** The members that can lead with Keeper's writes (`KeeperMembers`); absent without the key. */
   readonly keeperMembers: readonly number[] | undefined;
-  /** It logs the moves of sessions (`ElectionHold`). */
+  /** The leader logs the moves of sessions (`ElectionHold`). */
   readonly logsMoves: boolean;
   /** The key with which this learner opens its second stream; absent if it gets no lease. */
   readonly leaseKey: number | undefined;
@@ -62,9 +62,9 @@ export const plainLearner: LearnerCapabilities = {
 export interface LearnerAddition {
   readonly claim: HistoryClaim;
   readonly capabilities: LearnerCapabilities;
-  /** Its `leaderPriority`. */
+  /** The learner's `leaderPriority`. */
   readonly priority: number;
-  /** While it backs off: the end of the history that its leader must have (`backoff.ts`). */
+  /** While the learner backs off: the end of the history that its leader needs (`backoff.ts`). */
   readonly neededZxid: number | undefined;
 }
 
@@ -100,8 +100,8 @@ export function writeLearnerAddition(
 }
 
 /**
- * Whether a learner runs Meerkat before 0.7.0, the release that has added `answersEarly`. It would
- * misread packets, so it is refused.
+ * Whether a learner runs Meerkat before 0.7.0, the release that has added `answersEarly`. Such a
+ * learner would misread packets, and is refused.
  */
 export function isOutdatedLearner(fields: ClaimFields): boolean {
   return Object.keys(fields).length > 0 && fields.answersEarly !== true;

@@ -6,7 +6,7 @@
 import { type Id, JuteReader, type JuteWriter, type Zxid } from '@meerkat/protocol';
 import type { PacketType } from './packet-types.ts';
 
-/** A complete packet. Its bytes are valid during the call only. */
+/** A complete packet, whose bytes are valid during the call only. */
 export interface ReceivedPacket {
   /** A `PacketType`, or any other number that a peer has sent. */
   type: number;
