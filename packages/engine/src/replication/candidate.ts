@@ -4,6 +4,7 @@ import { type RoleEndReason, silentLeaderOf } from '../base/role-end-reason.ts';
 import type { Candidate, CandidateState, ElectorOptions } from '../election/index.ts';
 import { proposalFor } from './missed-proposal.ts';
 import type { Needs } from './state/needs.ts';
+import { formatClaim } from './wire/history-claim.ts';
 
 type Context = Needs<
   'membership' | 'epochs' | 'lastZxid' | 'trust' | 'backoff' | 'voters' | 'extensions'
@@ -56,5 +57,5 @@ export function claimTextOf(vote: Candidate, context: Context, suspectsLeader = 
     ? { lastZxid }
     : { proposed: proposalFor(vote, context), suspectsLeader: suspectsLeader || undefined };
   for (const { inVote } of context.extensions) Object.assign(fields, inVote);
-  return JSON.stringify({ ...trust.storedClaim, ...fields });
+  return formatClaim({ ...trust.storedClaim, ...fields });
 }

@@ -17,7 +17,7 @@ import { archivedMember } from './archived-member.ts';
 import { type ArchiverHost, ArchiverProcess } from './archiver-process.ts';
 import { beginFirstLine, MemoryStore, simulatedCodec } from './memory-store.ts';
 import { StoreChecker } from './store-checker.ts';
-import { StoreKeeper } from './store-keeper.ts';
+import { StoreUpkeep } from './store-upkeep.ts';
 
 /**
  * The ensemble of a seed, with its faults, and with an archiver beside each member. Archivers crash
@@ -60,8 +60,8 @@ export class BackupSimulation extends EnsembleSimulation implements ArchiverHost
     // With a single archiver, a gap in the logs of its member becomes a gap in the backup.
     const count = this.archiveRandom.percent(40) ? 1 : archivers.length;
     for (const archiver of archivers.slice(0, count)) archiver.start();
-    const keeper = new StoreKeeper(this);
-    if (this.archiveRandom.percent(60)) keeper.start();
+    const upkeep = new StoreUpkeep(this);
+    if (this.archiveRandom.percent(60)) upkeep.start();
     this.#scheduleOutage();
     for (const ms of this.storm()) await this.#runWithPromises(ms);
     await this.#checker.checkRanges(line);
@@ -75,7 +75,7 @@ export class BackupSimulation extends EnsembleSimulation implements ArchiverHost
     await this.#checkForkIsRefused(repository, line);
     await this.#checker.checkRanges(line);
     if (this.archiveRandom.percent(30)) {
-      await keeper.drillAndPrune(this.store, this.clock.wallMs());
+      await upkeep.drillAndPrune(this.store, this.clock.wallMs());
       await this.#checker.checkRanges(line);
     }
     return { repository, line };

@@ -69,7 +69,7 @@ export class NeedlessSnapshots implements LinkListener {
     const { id, config, replica } = this.#learner;
     const isVoter = this.#leader.replica?.member?.view.isVoter(id) === true;
     const files = replica?.member?.context.trust.claim.files;
-    return !config.digestEnabled && !isVoter && files === 'unmarked';
+    return !config.digestEnabled && !isVoter && files === 'unidentified';
   }
 
   /** Whether the leader has only a snapshot of the start of an epoch that the learner missed. */

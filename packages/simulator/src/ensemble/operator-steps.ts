@@ -127,27 +127,27 @@ export class OperatorSteps {
     if (world.agreed.length === 0) return;
     const voters = members.filter(({ id }) => configurations.isVoter(id));
     for (const voter of voters) world.crash(voter, 'power');
-    const [keeper, ...others] = voters.sort(byLongestHistory);
-    if (keeper === undefined) return;
+    const [survivor, ...others] = voters.sort(byLongestHistory);
+    if (survivor === undefined) return;
     while (others.length > Math.floor(voters.length / 2) + 1) {
       others.splice(this.#random.below(others.length), 1);
     }
     for (const voter of others) world.damageDisk(voter, () => voter.wipe());
     this.#note('an accepted loss', `${others.map(({ id }) => id).join()} have empty disks`);
-    this.#acceptLater(keeper, world.leadership.epochs);
+    this.#acceptLater(survivor, world.leadership.epochs);
   }
 
   /** Repeats `accept-loss` until an epoch has a leader: a decision ends with its process. */
-  #acceptLater(keeper: EnsembleMember, epochs: number): void {
+  #acceptLater(survivor: EnsembleMember, epochs: number): void {
     const world = this.#world;
     world.after(this.#random.below(4 * world.tickTimeMs), () => {
       if (world.leadership.epochs > epochs) return;
-      const { disk, config } = keeper;
+      const { disk, config } = survivor;
       if (!isLossDecided(disk, config.dataDir, 'accept')) {
-        world.logEvent(`${keeper.id} is told to accept the loss`);
+        world.logEvent(`${survivor.id} is told to accept the loss`);
         disk.place(lossMarkerPath(config.dataDir, 'accept'), new Uint8Array(0));
       }
-      this.#acceptLater(keeper, epochs);
+      this.#acceptLater(survivor, epochs);
     });
   }
 

@@ -2,7 +2,7 @@ import { crc32 } from '@meerkat/engine';
 import type { SimulatedDiskOptions } from '@meerkat/world';
 
 /**
- * Stands in for gzip, with its mark and a checksum around the unchanged bytes. Browsers have no
+ * Stands in for gzip, with its magic and a checksum around the unchanged bytes. Browsers have no
  * synchronous gzip, and the output of zlib depends on its version.
  */
 export const plainGzip: NonNullable<SimulatedDiskOptions['gzip']> = {

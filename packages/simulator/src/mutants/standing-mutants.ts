@@ -15,7 +15,7 @@ const rows: readonly Row[] = [
     'replaced-files-count',
     'row 7.3:',
     'a voter counts with files that lack the id that it has stored',
-    "files === 'unmarked' && isReplaced",
+    "files === 'unidentified' && isReplaced",
     'false',
   ],
   [
@@ -258,7 +258,7 @@ export const standingMutants: readonly Mutant[] = [
     replace: 'false',
   },
   {
-    name: 'id-final-without-keepers',
+    name: 'id-final-before-it-is-stored',
     fault: 'a member stays out with an id that a quorum has lost with its disks',
     detectedBy: {
       script: 'back-to-zookeeper.test.ts',
@@ -276,7 +276,7 @@ export const standingMutants: readonly Mutant[] = [
       test: 'a foreign disk wins no election after a voter has run ZooKeeper on a new disk',
     },
     file: 'engine/replication/trust/trust.ts',
-    find: '!view.isQuorum(keepers)',
+    find: '!view.isQuorum(withId)',
     replace: 'true',
   },
 ];

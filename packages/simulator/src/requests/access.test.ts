@@ -148,8 +148,8 @@ test('without permission a multi fails as its operations do; skipACL permits eve
   const guest = ScriptedClient.open(server);
   assert.equal(guest.call(...multi([check('/a')])).body.remaining > 0, true);
   const open = new InProcessServer({ config: { skipAcl: true } }).start();
-  const keeper = known(open, 'owner:pw');
-  keeper.call(...create('/a', { acl: acl('auth', '') }));
+  const signedIn = known(open, 'owner:pw');
+  signedIn.call(...create('/a', { acl: acl('auth', '') }));
   const visitor = ScriptedClient.open(open);
   assert.deepEqual(errors(visitor, [getData('/a'), setData('/a', ''), remove('/a')]), [0, 0, 0]);
 });

@@ -558,10 +558,8 @@ export class Learner
   /** Disconnects if the tree has to be replaced. */
   #checkTree(): void {
     const { isContradicted, differingZxid: zxid } = this.#context.applier;
-    const [isServing, hasTakenSnapshot] = [
-      this.#state === 'serving',
-      this.takeover.kind === 'SNAP',
-    ];
+    const isServing = this.#state === 'serving';
+    const hasTakenSnapshot = this.takeover.kind === 'SNAP';
     const learner = { epoch: this.epoch, isServing, hasTakenSnapshot };
     if (!isContradicted || !this.#treeCheck.needsSnapshot(learner)) return;
     this.disconnect({ code: 'snapshotNeeded', leader: this.#leader, zxid });

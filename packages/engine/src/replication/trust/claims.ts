@@ -62,13 +62,13 @@ export class Claims {
     const epoch = Math.max(record.epoch, currentEpoch);
     // Under a ZooKeeper leader a member gets no id, so its address has to show that the files are
     // its own.
-    const isMarked = record.isFinal || (record !== noRecord && record.address === ownAddress);
+    const isIdentified = record.isFinal || (record !== noRecord && record.address === ownAddress);
     const isOwner = (record.owner ?? ensemble.myId) === ensemble.myId;
     return Object.assign(identityOf(record), {
       // Files that were copied from another member, or changed outside of their ensemble, may begin
       // an ensemble with other ids.
       lists: isOwner ? record.lists : noIdentity.lists,
-      files: !hasData ? 'none' : isMarked ? 'marked' : 'unmarked',
+      files: !hasData ? 'none' : isIdentified ? 'identified' : 'unidentified',
       epoch,
       ownEpoch: isOwner ? epoch : 0,
       acceptsLoss: hasData && this.isLossDecided,

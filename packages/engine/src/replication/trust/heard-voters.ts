@@ -150,7 +150,7 @@ export class HeardVoters {
   hearFormerVoter(sid: number, claim: HistoryClaim | null, lastZxid: number | null): void {
     const { view, trust } = this.#member;
     assert(!view.isVoter(sid), 'a former voter has no vote', sid);
-    if (claim?.files !== 'marked' || !claim.ownEpoch) return this.#update(sid, unheard);
+    if (claim?.files !== 'identified' || !claim.ownEpoch) return this.#update(sid, unheard);
     this.#update(sid, { claim: { ...claim, acceptsLoss: false }, isPresent: true });
     if (lastZxid === null) return;
     const own = { ...trust.claim, lastZxid: this.#member.lastZxid };

@@ -17,7 +17,7 @@ const intact: HistoryClaim = {
   isFinal: true,
   marks: [[1, 'founding']],
   quorumEpoch: 5,
-  files: 'marked',
+  files: 'identified',
   epoch: 5,
   ownEpoch: 5,
 };

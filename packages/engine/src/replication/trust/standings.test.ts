@@ -43,14 +43,14 @@ const ours: HistoryClaim = {
   marks: [[1, 'founding']],
   quorumEpoch: 5,
   memory: { 1: 5, 2: 5, 3: 5 },
-  files: 'marked',
+  files: 'identified',
   epoch: 5,
   ownEpoch: 5,
 };
 const theirs: HistoryClaim = { ...ours, id: 'b' };
-const withoutId: HistoryClaim = { ...emptyClaim, files: 'unmarked', epoch: 5, ownEpoch: 5 };
+const withoutId: HistoryClaim = { ...emptyClaim, files: 'unidentified', epoch: 5, ownEpoch: 5 };
 const withoutDatabase: HistoryClaim = { ...emptyClaim, files: 'none' };
-const firstData: HistoryClaim = { ...emptyClaim, id: 'a', isFinal: true, files: 'marked' };
+const firstData: HistoryClaim = { ...emptyClaim, id: 'a', isFinal: true, files: 'identified' };
 const olderCopy: HistoryClaim = { ...ours, quorumEpoch: 4, memory: {}, epoch: 4, ownEpoch: 4 };
 const aloneSoFar: HistoryClaim = { ...ours, joined: [1], keepers: [1], memory: { 1: 5 } };
 
@@ -172,7 +172,7 @@ test('row 1.9: any other voter counts, and may lead', () => {
   const kept = 'kept true true continues';
   assert.equal(row(ours, {}), kept);
   assert.equal(row(ours, { 2: ours }), kept);
-  assert.equal(row(ours, { 2: { ...withoutId, files: 'marked' } }), kept);
+  assert.equal(row(ours, { 2: { ...withoutId, files: 'identified' } }), kept);
   assert.equal(row({ ...ours, keepers: [1, 3] }, { 2: withoutId }), kept);
 });
 
@@ -217,7 +217,7 @@ test('row 3.1: a voter with another final id does not count, and neither does it
 });
 
 test('row 3.2: a restored history and the one that it replaces are foreign to each other', () => {
-  const restored: HistoryClaim = { ...withoutId, files: 'marked', formerId: ours.id };
+  const restored: HistoryClaim = { ...withoutId, files: 'identified', formerId: ours.id };
   assert.equal(row(ours, { 2: restored }), 'foreign false false refused');
   assert.equal(row(restored, { 2: ours }), 'foreign false false refused');
   assert.equal(row(restored, { 2: theirs }), 'foreign false false refused');

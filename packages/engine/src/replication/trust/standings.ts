@@ -9,8 +9,8 @@
  *    intact voter from every possible quorum. Each acknowledged write was on a quorum, so one of
  *    these voters has it, and the leader compares its history with theirs.
  * 2. **Only `accept-loss` gives up writes.** It waives rule 1 for one election. That epoch is a
- *    *fork*: it is marked, so a member that returns with the lost writes cannot erase the later
- *    ones.
+ *    *fork*, and gets a *mark*, so a member that returns with the lost writes cannot erase the
+ *    later ones.
  * 3. **Different histories do not mix.** Members of different ensembles or forks are *foreign*.
  *    They neither elect nor synchronise each other, and keep their files, because only an operator
  *    can tell which history is the right one.
@@ -27,7 +27,7 @@
  * # Terms
  *
  * - A history has a random id, which is *final* while a quorum is known to have stored it.
- * - A claim lists the voters that have *joined* its history, and the *keepers*, which have its id.
+ * - A claim lists the voters that have *joined* its history, and which of them have stored its id.
  * - The *witnesses* are this member and the voters that are not foreign to it.
  * - A database is *empty* if it has had no epoch, and no transactions but those of sessions.
  * - A voter is *new* if it has not joined, and has itself entered no epoch with its files. If a
@@ -104,18 +104,18 @@
  * # Beside ZooKeeper
  *
  * These rules also cover the files of Meerkat before 0.4.0. ZooKeeper sends no claim and stores no
- * id. Data is *marked* if it has a final id, and also if its member has served from it at its
+ * id. Data is *identified* if it has a final id, and also if its member has served from it at its
  * present address.
  *
  * ```text
  *  7.1  A voter without a claim is kept. It is never unlisted, and lets no voter count by 1.10.
  *  7.2  That does not apply if it shows the zxid 0 and the epoch 0: it is then taken as empty.
- *  7.3  A voter with unmarked data of an epoch is lost if a witness lists it as the keeper of
+ *  7.3  A voter with unidentified data of an epoch is lost if a witness says that it has stored
  *       another id.
- *  7.4  A voter that has not joined a final id is unproven with unmarked data of a later epoch.
+ *  7.4  A voter that has not joined a final id is unproven with unidentified data of a later epoch.
  *  7.5  A vote for a history that a quorum has run without does not count (`foreign-voters.ts`).
- *  7.6  An id is provisional again once this member serves while a keeper is empty by 7.2, and
- *       no quorum of the keepers runs Meerkat.
+ *  7.6  An id is provisional again once this member serves while a voter that had stored it is
+ *       empty by 7.2, and no quorum of such voters runs Meerkat.
  *  7.7  ZooKeeper cannot be asked for 6.2, and counts without an answer.
  * ```
  */
@@ -283,8 +283,8 @@ export function filesOf(
   const isReplaced = witnesses.some(({ id, keepers }) => id !== claim.id && keepers.includes(sid));
   if (files === 'none') return 'lost';
   if (files !== 'empty' && ownEpoch !== 0) {
-    if (files === 'unmarked' && isReplaced) return 'lost';
-    if (files === 'unmarked' && mayBeForeign(sid, claim, witnesses)) return 'unproven';
+    if (files === 'unidentified' && isReplaced) return 'lost';
+    if (files === 'unidentified' && mayBeForeign(sid, claim, witnesses)) return 'unproven';
     const isOutside = witnesses.some((each) => hasStrayed(claim, each));
     // An epoch of another branch says nothing about what the voter has of this one.
     const reached = isOutside ? claim.quorumEpoch : ownEpoch;

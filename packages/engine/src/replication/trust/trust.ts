@@ -296,7 +296,7 @@ export class Trust {
     const evidence = this.#evidence();
     if (areForeign(evidence.own, claim) || (claim.files === 'empty' && lastZxid > 0)) return true;
     // No witness remembers an observer, so only its own files can show whose they are.
-    const isUnknown = claim.files === 'unmarked' && !hasSameTree;
+    const isUnknown = claim.files === 'unidentified' && !hasSameTree;
     if (isUnknown && !this.#member.view.isVoter(sid)) return true;
     const files = filesOf(sid, claim, witnessesOf(evidence));
     return files === 'lost' || files === 'older';
@@ -327,8 +327,8 @@ export class Trust {
   #recordNewDisks(): void {
     const { storage, view, voters } = this.#member;
     if (!this.claim.keepers.some((sid) => voters.get(sid).hasNewDisk)) return;
-    const keepers = this.claim.keepers.filter((sid) => voters.get(sid).runs !== 'zookeeper');
-    if (!view.isQuorum(keepers)) storage.history.updateLater({ keepers, isFinal: false });
+    const withId = this.claim.keepers.filter((sid) => voters.get(sid).runs !== 'zookeeper');
+    if (!view.isQuorum(withId)) storage.history.updateLater({ keepers: withId, isFinal: false });
   }
 
   #evidence(): Evidence {
@@ -355,7 +355,7 @@ export class Trust {
 
   /**
    * Returns what the claim of a voter says about its history id. A standalone start also makes an
-   * id final, but only a leader adds a voter to the keepers.
+   * id final, but only a leader lists a voter as having stored it.
    */
   #idOf(sid: number): VoterId {
     const { claim } = this.#member.voters.get(sid);

@@ -7,10 +7,10 @@ import { type HistoryIdentity, identityIn, parseFields } from '../../storage/fil
 
 export interface HistoryClaim extends HistoryIdentity {
   /**
-   * `empty`: a new database. `none`: no database, or one that is not trusted. `marked`: data with
-   * a final id, or that the member has served from at its address. `unmarked`: any other data.
+   * `empty`: a new database. `none`: no database, or one that is not trusted. `identified`: data
+   * with a final id, or that the member has served from at its address. `unidentified`: the rest.
    */
-  readonly files: 'empty' | 'none' | 'unmarked' | 'marked';
+  readonly files: keyof typeof fileTexts;
   /** The last epoch of the files. */
   readonly epoch: number;
   /** The last epoch that this very member has entered with them; 0 for none. */
@@ -31,10 +31,14 @@ export function parseClaimFields(text: string | undefined): ClaimFields {
 export function claimIn(fields: ClaimFields): HistoryClaim | null {
   const identity = identityIn(fields);
   const { epoch, ownEpoch, acceptsLoss } = fields;
-  const files = fileKinds.find((kind) => kind === fields.files);
+  const files = fileKinds.find((kind) => fileTexts[kind] === fields.files);
   if (identity === null || files === undefined) return null;
   if (typeof epoch !== 'number' || typeof ownEpoch !== 'number') return null;
   return Object.assign(identity, { files, epoch, ownEpoch, acceptsLoss: acceptsLoss === true });
+}
+
+export function formatClaim(fields: HistoryClaim): string {
+  return JSON.stringify({ ...fields, files: fileTexts[fields.files] });
 }
 
 /**
@@ -48,7 +52,7 @@ export function writeClaimFields(
   isPadded: boolean,
 ): void {
   writer.writeInt(marker);
-  writer.writeString(JSON.stringify(fields).padEnd(isPadded ? ethernetFrameBytes : 0));
+  writer.writeString(formatClaim(fields).padEnd(isPadded ? ethernetFrameBytes : 0));
 }
 
 /** Reads the rest of a packet. Returns no fields unless it starts with a claim. */
@@ -61,6 +65,8 @@ export function readClaimFields(reader: JuteReader): ClaimFields {
 }
 
 const ethernetFrameBytes = 1500;
-const fileKinds = ['empty', 'none', 'unmarked', 'marked'] as const;
+/** The kinds of files, as the JSON spells them. */
+const fileTexts = { empty: 'empty', none: 'none', identified: 'marked', unidentified: 'unmarked' };
+const fileKinds = Object.keys(fileTexts) as HistoryClaim['files'][];
 /** `hid1` in ASCII. Distinguishes a claim from fields that ZooKeeper may add. */
 const marker = 0x68696431;

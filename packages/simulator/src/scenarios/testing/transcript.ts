@@ -174,7 +174,7 @@ function idOn(host: string): number {
   return Number(host.replace('host', ''));
 }
 
-/** A log is a header, then records: a checksum, a length, the transaction and an end mark. */
+/** A log is a header, then records: a checksum, a length, the transaction and an end byte. */
 function lastZxidIn(log: Uint8Array): number {
   const view = new DataView(log.buffer, log.byteOffset, log.length);
   let zxid = -1;

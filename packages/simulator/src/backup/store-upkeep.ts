@@ -13,7 +13,7 @@ import { RemoteStore } from './remote-store.ts';
 import { stageInMemory } from './restore-operator.ts';
 
 /** Runs drills and prunes beside the archivers. An outage of the store interrupts them. */
-export class StoreKeeper {
+export class StoreUpkeep {
   readonly #host: ArchiverHost;
 
   constructor(host: ArchiverHost) {
