@@ -76,7 +76,7 @@ export class HistoryReplacement {
     const { serializeLastProcessedZxid } = this.#config.snapshot;
     const bytes = snapshotBytes(this.#database, serializeLastProcessedZxid);
     history.updateLater(null, { path, bytes });
-    history.keeper.begin(chainAt(0));
+    history.recorder.begin(chainAt(0));
     needed.onSnapshot(path, asZxid(0));
   }
 
@@ -99,12 +99,12 @@ export class HistoryReplacement {
     assert(!isSaved || counterOf(asZxid(treeZxid)) === 0, 'no applied transaction is cut', zxid);
     try {
       const point = isSaved ? asZxid(treeZxid) : cutPoint(disk, snapshots, logs, zxid);
-      const endZxid = isSaved ? Math.max(zxid, history.keeper.chain.startZxid) : point;
+      const endZxid = isSaved ? Math.max(zxid, history.recorder.chain.startZxid) : point;
       history.beforeCut(zxid);
       history.changeLater((changer) => {
         truncateLog(disk, snapshots, logs, point, changer, isSaved);
         // `files` gets the changes of this action afterwards, and none if the log cannot be cut.
-        history.keeper.beforeCut(asZxid(endZxid), files);
+        history.recorder.beforeCut(asZxid(endZxid), files);
       });
       needed.onCut();
       return null;
@@ -162,13 +162,13 @@ export class HistoryReplacement {
     history.changeLater((changer) => {
       const cutZxid = announceAdoption(disk, directories, zxid, isOther, sharedZxid, changer);
       // `files` gets the changes of this action afterwards.
-      if (!isOther) history.keeper.beforeAdoption(cutZxid, files);
+      if (!isOther) history.recorder.beforeAdoption(cutZxid, files);
     });
     const finish: DiskDone = (error) => {
       if (error !== null) return done(error);
       recovery.onReplaced();
-      history.keeper.begin(chainAt(zxid));
-      history.keeper.storeLater(files);
+      history.recorder.begin(chainAt(zxid));
+      history.recorder.storeLater(files);
       needed.onCut();
       this.#storage.open();
       done(null);

@@ -29,7 +29,7 @@ export interface NeededFile {
 export class NeededFiles {
   readonly #disk: Disk;
   readonly #logDirectory: string;
-  readonly #keeper: { readonly chain: Chain };
+  readonly #recorder: { readonly chain: Chain };
   #snapshot: { readonly path: string; readonly zxid: Zxid } | null = null;
   /** The recovered logs by their first zxid. Their names may have a suffix. */
   #recoveredPaths = new Map<number, string>();
@@ -37,10 +37,10 @@ export class NeededFiles {
   /** The paths that the last check has missed. */
   #lost: readonly string[] = [];
 
-  constructor(disk: Disk, logDirectory: string, keeper: { readonly chain: Chain }) {
+  constructor(disk: Disk, logDirectory: string, recorder: { readonly chain: Chain }) {
     this.#disk = disk;
     this.#logDirectory = logDirectory;
-    this.#keeper = keeper;
+    this.#recorder = recorder;
   }
 
   /** The files to watch. */
@@ -111,7 +111,7 @@ export class NeededFiles {
   }
 
   get #logs(): NeededFile[] {
-    const logs = logsBetween(this.#keeper.chain, this.#snapshot?.zxid ?? 0);
+    const logs = logsBetween(this.#recorder.chain, this.#snapshot?.zxid ?? 0);
     return logs.map(({ firstZxid }) => {
       const path =
         this.#recoveredPaths.get(firstZxid) ??

@@ -108,7 +108,7 @@ export class Recovery {
     this.#directories = directories;
     this.#host.onDirectoriesOpened();
     this.#host.history.doubt = error;
-    this.#host.history.keeper.forget();
+    this.#host.history.recorder.forget();
     // Otherwise an incomplete snapshot would stay until the next start.
     removeLeftovers(disk, directories);
     this.#database.reset();

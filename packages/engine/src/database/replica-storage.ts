@@ -40,7 +40,7 @@ export interface ReplicaStorageListener extends TransactionLogListener {
   epochs?(): Epochs | null;
 }
 
-/** Opens and closes the log of a replica, and connects it with the keepers of its other files. */
+/** Opens and closes the log of a replica, and connects it with the owners of its other files. */
 export class ReplicaStorage {
   readonly history: StoredHistory;
   readonly needed: NeededFiles;
@@ -72,7 +72,7 @@ export class ReplicaStorage {
     const notice = (kind: string, text: string): void => listener.onNotice(kind, text);
     const directories = dataDirectoriesOf(config);
     this.history = new StoredHistory(ports, config, notice);
-    this.needed = new NeededFiles(ports.disk, directories.logs, this.history.keeper);
+    this.needed = new NeededFiles(ports.disk, directories.logs, this.history.recorder);
     const { history, needed } = this;
     this.recovery = new Recovery(ports.disk, config, state, database, {
       history,
@@ -114,7 +114,7 @@ export class ReplicaStorage {
     const { disk } = this.#ports;
     const files = listLogs(disk, this.recovery.mustHaveDirectories().logs);
     const paths = new Map<number, string>(files.map(({ zxid, path }) => [zxid, path]));
-    return completeFrom(this.history.keeper.chain, ({ firstZxid }) => {
+    return completeFrom(this.history.recorder.chain, ({ firstZxid }) => {
       const path = paths.get(firstZxid);
       return path !== undefined && disk.sizeBytes(path) > 0;
     });
@@ -168,7 +168,7 @@ export class ReplicaStorage {
     assert(this.#log === null, 'a log is opened once');
     const directories = this.recovery.mustHaveDirectories();
     const { txnLog, limits } = this.#config;
-    const { keeper } = this.history;
+    const { recorder } = this.history;
     this.#areFilesBehind = false;
     this.#openedZxid = lastZxid;
     this.#log = new TransactionLog(
@@ -182,9 +182,9 @@ export class ReplicaStorage {
         groupBytesMax: limits.logGroupBytesMax,
         fsyncWarningMs: txnLog.fsyncWarningThresholdMs,
         limits,
-        recorder: keeper,
+        recorder,
         onWritten: (path, sizeBytes, zxid) => {
-          keeper.onLogged(zxid);
+          recorder.onLogged(zxid);
           this.needed.onLogged(path, sizeBytes);
         },
       },
@@ -285,7 +285,7 @@ export class ReplicaStorage {
     const path = `${snapshots}/${snapshotFileName(zxid, snapshot.compression)}`;
     const { hasLoss } = this.needed;
     const replaced = this.needed.onSnapshot(path, zxid);
-    this.history.keeper.onSnapshot(zxid, limits.chainReplacedLogsMax);
+    this.history.recorder.onSnapshot(zxid, limits.chainReplacedLogsMax);
     // An adoption sets files aside itself.
     if (hasLoss && !this.replacement.isAdopting) this.rescue.onReplaced(replaced);
   }

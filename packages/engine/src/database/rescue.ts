@@ -102,7 +102,7 @@ export class Rescue {
   /** Ends `saveTree` for good, because the directories are no longer this server's. */
   abandon(): void {
     this.#isAbandoned = true;
-    this.#replica.history.keeper.abandon();
+    this.#replica.history.recorder.abandon();
     if (this.#onSaved === null) return;
     this.#replica.snapshots.abandon();
     this.onSnapshotEnded(null);
@@ -153,7 +153,7 @@ export class Rescue {
       if (epochs !== null) history.keepPromises(epochs);
       this.#replica.storePasswords();
       // The tree may not have reached the end of the lost logs.
-      history.keeper.store();
+      history.recorder.store();
     });
   }
 

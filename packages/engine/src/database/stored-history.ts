@@ -49,7 +49,7 @@ import {
   updatedHistoryText,
   writeHistoryRecord,
 } from '../storage/index.ts';
-import { ChainKeeper } from './chain-keeper.ts';
+import { ChainRecorder } from './chain-recorder.ts';
 import type { Database } from './database.ts';
 import {
   areMixed,
@@ -75,7 +75,7 @@ export class StoredHistory {
   doubt: StorageError | null = null;
   /** Changes the files while a role runs. */
   readonly files: SmallFileWriter;
-  readonly keeper: ChainKeeper;
+  readonly recorder: ChainRecorder;
   readonly #disk: Disk;
   readonly #ports: Ports;
   readonly #config: ReplicaConfig;
@@ -96,7 +96,7 @@ export class StoredHistory {
     this.#ports = ports;
     this.#config = config;
     this.#directories = dataDirectoriesOf(config);
-    this.keeper = new ChainKeeper(ports.disk, this.#directories);
+    this.recorder = new ChainRecorder(ports.disk, this.#directories);
     this.#notice = notice;
   }
 
@@ -180,8 +180,8 @@ export class StoredHistory {
     // Each recovery proves the files anew. An operator may have replaced those that were in doubt.
     if (this.doubt !== null) this.#inherited = null;
     this.doubt = null;
-    this.keeper.forget();
-    this.keeper.keepMoves();
+    this.recorder.forget();
+    this.recorder.keepMoves();
     // Also needed when the directory of a member is started as a standalone server.
     this.#settingAside(() => finishAdoption(disk, dataDir, dataLogDir));
     if (isMember && isLossDecided(disk, dataDir, 'discard')) this.#discard();
@@ -256,7 +256,7 @@ export class StoredHistory {
 
   /** Writes the record and the chain again if a directory has lost them. @throws DiskError */
   rewrite(): void {
-    this.keeper.store();
+    this.recorder.store();
     const count = new Set([this.#directories.snapshots, this.#directories.logs]).size;
     if (this.#record === null || this.#existing([historyIdFile]).length === count) return;
     this.#text = null;
@@ -297,8 +297,8 @@ export class StoredHistory {
       this.#reportAcceptance({ lastZxid: report.lastZxid, gaps: [] }, doubt);
     }
     if (report.lastZxid < 0) return report;
-    this.keeper.begin(recoveredChain(doubt === null ? report : { ...report, chain: null }));
-    this.keeper.store();
+    this.recorder.begin(recoveredChain(doubt === null ? report : { ...report, chain: null }));
+    this.recorder.store();
     return report;
   }
 

@@ -96,7 +96,7 @@ export abstract class MemberStatus {
 
   /** The zxid after which the logs have no gap. */
   get unbrokenFrom(): number {
-    return this.context.storage.history.keeper.chain.startZxid;
+    return this.context.storage.history.recorder.chain.startZxid;
   }
 
   /** The epoch of the leader, or the last one that this member took part in. */

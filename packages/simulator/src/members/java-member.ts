@@ -49,13 +49,13 @@ export function behaveLikeJava(
   Object.defineProperty(member.context.voters, 'isMixed', { value: true });
   state.passwords.adopt = () => {};
   storage.history.update = () => {};
-  storage.history.keeper.abandon();
+  storage.history.recorder.abandon();
   const updateLater = storage.history.updateLater.bind(storage.history);
   storage.history.updateLater = (_change, next) => updateLater(null, next);
   storage.history.recover = (database) => {
     finishAdoption(disk, config.dataDir, config.dataLogDir);
     const report = recover(disk, recoveryOptionsOf(config), database);
-    storage.history.keeper.begin(recoveredChain(report));
+    storage.history.recorder.begin(recoveredChain(report));
     return report;
   };
   const open = storage.open.bind(storage);

@@ -314,7 +314,7 @@ export class LearnerSync {
     const range = new LogRange(
       disk,
       directories.logs,
-      storage.history.keeper,
+      storage.history.recorder,
       peer,
       undefined,
       limits,

@@ -34,7 +34,7 @@ export class LogRange {
   readonly #disk: Disk;
   readonly #limits: Thresholds;
   readonly #directory: string;
-  readonly #keeper: { readonly chain: Chain };
+  readonly #recorder: { readonly chain: Chain };
   readonly #afterZxid: Zxid;
   readonly #throughZxid: Zxid;
   readonly #files: readonly DataFile[];
@@ -51,14 +51,14 @@ export class LogRange {
    * Reads the names of the files only.
    *
    * @param directory the `version-2` directory of `dataLogDir`
-   * @param keeper has the present chain of the logs
+   * @param recorder has the present chain of the logs
    * @param afterZxid the learner's last transaction
    * @param throughZxid the last transaction of the range; it must be durable and committed
    */
   constructor(
     disk: Disk,
     directory: string,
-    keeper: { readonly chain: Chain },
+    recorder: { readonly chain: Chain },
     afterZxid: Zxid,
     throughZxid: Zxid = asZxid(Number.MAX_SAFE_INTEGER),
     limits: Thresholds = defaultThresholds,
@@ -66,11 +66,11 @@ export class LogRange {
     this.#limits = limits;
     this.#disk = disk;
     this.#directory = directory;
-    this.#keeper = keeper;
+    this.#recorder = recorder;
     this.#afterZxid = afterZxid;
     this.#throughZxid = throughZxid;
     this.lastZxid = afterZxid;
-    this.#order = new ReadOrder(afterZxid, keeper.chain);
+    this.#order = new ReadOrder(afterZxid, recorder.chain);
     this.#files = logsFrom(listLogs(disk, directory), afterZxid);
   }
 
@@ -85,7 +85,7 @@ export class LogRange {
     const range = new LogRange(
       this.#disk,
       this.#directory,
-      this.#keeper,
+      this.#recorder,
       this.#afterZxid,
       throughZxid,
       this.#limits,
@@ -94,7 +94,7 @@ export class LogRange {
     const path = this.#path();
     this.close();
     range.#order = this.#order;
-    range.#order.chain = this.#keeper.chain;
+    range.#order.chain = this.#recorder.chain;
     range.beforeZxid = this.beforeZxid;
     range.afterDigest = this.afterDigest;
     range.digestZxid = this.digestZxid;

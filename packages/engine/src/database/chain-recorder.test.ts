@@ -3,17 +3,17 @@ import { test } from 'node:test';
 import { asZxid } from '@meerkat/protocol';
 import type { Disk } from '../base/ports.ts';
 import { type Chain, chainAt, dataDirectoriesOf, type SmallFileWriter } from '../storage/index.ts';
-import { ChainKeeper } from './chain-keeper.ts';
+import { ChainRecorder } from './chain-recorder.ts';
 
 const chain: Chain = { ...chainAt(10), logs: [{ firstZxid: 11, lastZxid: 20 }] };
 
 function beforeAdoption(cutZxid: number | null): Chain {
   const disk = { readSmallFile: () => null } as unknown as Disk;
-  const keeper = new ChainKeeper(disk, dataDirectoriesOf({ dataDir: '/d', dataLogDir: '/d' }));
-  keeper.begin(chain);
+  const recorder = new ChainRecorder(disk, dataDirectoriesOf({ dataDir: '/d', dataLogDir: '/d' }));
+  recorder.begin(chain);
   const files = { replace: () => {} } as unknown as SmallFileWriter;
-  keeper.beforeAdoption(cutZxid === null ? null : asZxid(cutZxid), files);
-  return keeper.chain;
+  recorder.beforeAdoption(cutZxid === null ? null : asZxid(cutZxid), files);
+  return recorder.chain;
 }
 
 test('before an adoption, the chain ends where the old files will end', () => {

@@ -18,10 +18,10 @@ import {
 } from '../storage/index.ts';
 
 /**
- * Keeps the chain of a replica, in memory and in its file. The log writes the file while it is
+ * Records the chain of a replica, in memory and in its file. The log writes the file while it is
  * open, and a recovery, a cut or an adoption while it is closed, so that no two writes overlap.
  */
-export class ChainKeeper implements LogRecorder {
+export class ChainRecorder implements LogRecorder {
   readonly #disk: Disk;
   readonly #directories: DataDirectories;
   /** Null while the replica has no history. The file then stays, as evidence of what is missing. */
