@@ -35,14 +35,13 @@ export {
   type OpenedClient,
 } from './connections/client-connection.ts';
 export type { ClientRequest } from './connections/client-request.ts';
-export { isAcceptable, needsSalvage } from './database/history-proof.ts';
-export { memberFilesError } from './database/member-files.ts';
 export type { NeededFile } from './database/needed-files.ts';
 export { sessionSecretFile } from './database/password-file.ts';
 export type { Veto } from './database/recovery.ts';
 export * from './database/replica-events.ts';
+export { recoveredChain } from './database/without-chain.ts';
 export * from './election/index.ts';
-export { OfflineDatabase } from './offline-database.ts';
+export { memberFilesError, OfflineDatabase } from './offline-database.ts';
 export * from './quorum/index.ts';
 export * from './replica.ts';
 export type { HandoverRefusal } from './replication/leader/handover.ts';

@@ -4,11 +4,13 @@ import type { Disk, Ports } from './base/ports.ts';
 import type { ReplicaConfig } from './base/replica-config.ts';
 import { createReplicaState } from './create-replica-state.ts';
 import { Database } from './database/database.ts';
-import { doubtOf, lostDatabase, recoverFiles, salvageFiles } from './database/history-proof.ts';
-import { memberFilesError } from './database/member-files.ts';
+import { loadSalvage, observeFiles, observeRecords } from './database/start-facts.ts';
+import { chooseRow, fileFault, memberFault } from './database/start-table.ts';
 import {
   type AcceptedTree,
+  checkDataDirectories,
   type DataFile,
+  dataDirectoriesOf,
   type LoadedSnapshot,
   LogFileReader,
   listLogs,
@@ -17,13 +19,18 @@ import {
   readSnapshot,
   type SnapshotSource,
   type SnapshotTarget,
-  type StorageError,
+  StorageError,
 } from './storage/index.ts';
 import type { ReplicaState } from './transactions/replica-state.ts';
 import { TransactionApplier } from './transactions/transaction-applier.ts';
 import type { Tree } from './tree/tree.ts';
 
-/** A tree and its sessions outside of a replica, for backups. Only `recover` changes files. */
+/** Returns why a standalone server refuses these files as those of a member; else null. */
+export function memberFilesError(disk: Disk, config: ReplicaConfig): StorageError | null {
+  return memberFault(observeRecords(disk, config));
+}
+
+/** A tree and its sessions outside of a replica, for backups. No method changes a file. */
 export class OfflineDatabase {
   readonly #disk: Disk;
   readonly #state: ReplicaState;
@@ -88,26 +95,30 @@ export class OfflineDatabase {
   }
 
   /**
-   * Loads and repairs the data directories, like a replica at its start. `doubt` says why a replica
-   * would not trust the result.
+   * Loads the data directories like a start without a pending decision. `row` is the row of that
+   * start, and `doubt` says why it would not trust the tree.
    *
-   * @throws StorageError, DiskError
+   * @throws StorageError if there is no tree; DiskError
    */
   recover(): RecoveryReport & {
     readonly digestMismatches: number;
+    readonly row: string | null;
     readonly doubt: StorageError | null;
   } {
     const [disk, { config }] = [this.#disk, this.#state];
-    const lost = lostDatabase(disk, config);
-    if (lost !== null) throw lost;
-    const report = recoverFiles(disk, config, this.#database);
-    const doubt = doubtOf(disk, config, this.#database, report) ?? memberFilesError(disk, config);
-    return { ...report, digestMismatches: this.#applier.digestMismatches, doubt };
+    checkDataDirectories(disk, dataDirectoriesOf(config), config.snapshot.datadirAutocreate);
+    const facts = observeFiles(disk, config, this.#database, null);
+    const doubt = fileFault(facts) ?? memberFault(facts);
+    if (doubt !== null && !facts.hasData) throw doubt;
+    if (facts.recovery instanceof StorageError) throw doubt ?? facts.recovery;
+    const chosen = chooseRow(facts);
+    const row = chosen.action === 'open' ? chosen.number : null;
+    return { ...facts.recovery, digestMismatches: this.#applier.digestMismatches, row, doubt };
   }
 
   /** Loads the tree that `meerkat accept-loss` makes of files that `recover` refuses. */
   salvage(): AcceptedTree {
-    return salvageFiles(this.#disk, this.#state.config, this.#database);
+    return loadSalvage(this.#disk, observeRecords(this.#disk, this.#state.config), this.#database);
   }
 
   /** @throws Error when the file is no valid snapshot */

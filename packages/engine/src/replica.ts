@@ -8,12 +8,12 @@ import type { ReplicaConfig } from './base/replica-config.ts';
 import type { OpenedClient } from './connections/client-connection.ts';
 import { createReplicaState } from './create-replica-state.ts';
 import { Database } from './database/database.ts';
-import { databaseMissing } from './database/history-proof.ts';
 import type { NeededFile } from './database/needed-files.ts';
 import { loadPasswords } from './database/password-file.ts';
 import type { Veto } from './database/recovery.ts';
 import type { ReplicaEvents } from './database/replica-events.ts';
 import { ReplicaStorage } from './database/replica-storage.ts';
+import { databaseMissing } from './database/start-table.ts';
 import { Member } from './replication/member.ts';
 import { ClientIntake } from './requests/client-intake.ts';
 import { LeaderDuties } from './requests/leader-duties.ts';
@@ -174,7 +174,7 @@ export class Replica implements TimerListener {
 
   #startPasswords(report: RecoveryReport): void {
     const { passwords } = this.state;
-    const { hasOtherProgramRun } = this.#storage.history;
+    const { hasOtherProgramRun } = this.#storage.recovery.start;
     const warning = loadPasswords(this.#ports.disk, report, passwords, hasOtherProgramRun);
     if (warning !== null) this.#events.onStorageNotice?.(warning);
     const isAlone = this.member === null && report.lastZxid >= 0;
@@ -187,7 +187,7 @@ export class Replica implements TimerListener {
   }
 
   #startAlone(report: RecoveryReport): void {
-    if (report.lastZxid === -1) throw databaseMissing(report.directories);
+    if (report.lastZxid === -1) throw databaseMissing(report);
     const orphans = this.#database.removeOrphans();
     this.state.outstanding.clear();
     const log = this.#storage.open();

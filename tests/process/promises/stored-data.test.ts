@@ -32,7 +32,7 @@ import {
   type ZooKeeper,
 } from '@meerkat/client';
 import { ConfigCenter } from '@meerkat/client/recipes';
-import { isDecidedAutomatically, isRestoredEpoch } from '@meerkat/engine';
+import { isRestoredEpoch, readAcceptance } from '@meerkat/engine';
 import { NodeDisk } from '@meerkat/server';
 import { IndexFile } from '#packages/archive/src/history/index/index-file.ts';
 import { Installation } from '#packages/cli/src/commands/set-up/installation.ts';
@@ -426,7 +426,7 @@ async function automaticDecision(
   expected: Expected,
 ): Promise<void> {
   const data = join(folder, '1/data');
-  assert.ok(isDecidedAutomatically(new NodeDisk(), data));
+  assert.equal(readAcceptance(new NodeDisk(), data), 'automatic');
   await assertMembersServe(t, folder, [1, 2], expected);
   await until('the decision is taken', () => !existsSync(join(data, 'accept-loss')));
 }

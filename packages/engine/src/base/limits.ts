@@ -605,12 +605,6 @@ export const lineageMarksMax = 16;
  */
 export const storedListsMax = 8;
 
-/** Number of gaps in the logs that the message about an accepted loss names. */
-export const namedGapsMax = 20;
-
-/** Size of the file `historyId` with its updates, bytes. Beyond it, the file is written anew. */
-export const historyFileBytesMax: number = 32 * 1024;
-
 /**
  * Epochs that a fork skips, so that it is later than the elections that only absent members have
  * seen. Less than the 50 that a restore skips.

@@ -1,17 +1,20 @@
 import { assert, asZxid } from '@meerkat/protocol';
-import type { Disk } from '../base/ports.ts';
+import type { Disk, Ports } from '../base/ports.ts';
 import type { ReplicaConfig } from '../base/replica-config.ts';
 import {
+  checkDataDirectories,
   type DataDirectories,
-  openDataDirectories,
+  dataDirectoriesOf,
+  isDamage,
+  makeDataDirectories,
   type RecoveryReport,
   removeLeftovers,
   StorageError,
 } from '../storage/index.ts';
 import type { ReplicaState } from '../transactions/replica-state.ts';
 import type { Database } from './database.ts';
-import { isDamage } from './history-proof.ts';
 import type { NeededFiles } from './needed-files.ts';
+import { Start } from './start.ts';
 import type { StoredHistory } from './stored-history.ts';
 
 /** Keeps a member from trusting its files, for a reason that they cannot show. */
@@ -32,6 +35,7 @@ export interface Recovered {
 
 /** Loads the database from the files, or leaves a member without one if it cannot trust them. */
 export class Recovery {
+  readonly start: Start;
   readonly #disk: Disk;
   readonly #config: ReplicaConfig;
   readonly #state: ReplicaState;
@@ -42,13 +46,14 @@ export class Recovery {
   #damagedSnapshots: readonly string[] = [];
 
   constructor(
-    disk: Disk,
+    ports: Ports,
     config: ReplicaConfig,
     state: ReplicaState,
     database: Database,
     host: Recovered,
   ) {
-    this.#disk = disk;
+    this.start = new Start(ports, config, database, host.history);
+    this.#disk = ports.disk;
     this.#config = config;
     this.#state = state;
     this.#database = database;
@@ -102,9 +107,9 @@ export class Recovery {
 
   /** Continues without a history. */
   distrust(error: StorageError): RecoveryReport {
-    const { dataDir, dataLogDir, snapshot } = this.#config;
-    const disk = this.#disk;
-    const directories = openDataDirectories(disk, dataDir, dataLogDir, snapshot.datadirAutocreate);
+    const [disk, directories] = [this.#disk, dataDirectoriesOf(this.#config)];
+    checkDataDirectories(disk, directories, this.#config.snapshot.datadirAutocreate);
+    makeDataDirectories(disk, directories);
     this.#directories = directories;
     this.#host.onDirectoriesOpened();
     this.#host.history.doubt = error;
@@ -130,7 +135,7 @@ export class Recovery {
   }
 
   #recover(): RecoveryReport {
-    const report = this.#host.history.recover(this.#database);
+    const report = this.start.run();
     this.#directories = report.directories;
     this.#host.onDirectoriesOpened();
     this.#host.needed.onRecovered(report);

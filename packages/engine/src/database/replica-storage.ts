@@ -74,7 +74,7 @@ export class ReplicaStorage {
     this.history = new StoredHistory(ports, config, notice);
     this.needed = new NeededFiles(ports.disk, directories.logs, this.history.recorder);
     const { history, needed } = this;
-    this.recovery = new Recovery(ports.disk, config, state, database, {
+    this.recovery = new Recovery(ports, config, state, database, {
       history,
       needed,
       onDirectoriesOpened: () => this.rescue.noteDevices(),

@@ -130,6 +130,11 @@ export function finishAdoption(
   changer.remove(`${snapshots}/${marker}`);
 }
 
+/** Whether `finishAdoption` has work to do. @throws StorageError `formatUnknown` */
+export function isAdoptionBegun(disk: Disk, dataDir: string): boolean {
+  return readSideFile(disk, `${dataDir}/${versionDirectory}/${marker}`) !== null;
+}
+
 function isOutgoing({ name }: DataFile): boolean {
   return name.includes(outgoing);
 }

@@ -1,6 +1,7 @@
 export * from './adopt-snapshot.ts';
 export * from './chain/chain.ts';
 export * from './chain/chain-file.ts';
+export * from './chain/find-chain.ts';
 export * from './chain/verify.ts';
 export * from './files/data-directories.ts';
 export * from './files/epoch-files.ts';
@@ -20,7 +21,6 @@ export * from './files/restore-marker.ts';
 export { readSideFile, requireKnownFormat } from './files/side-files.ts';
 export { SmallFileWriter } from './files/small-file-writer.ts';
 export * from './files/storage-error.ts';
-export * from './find-chain.ts';
 export * from './log/log-file-reader.ts';
 export { fileHeaderBytes, follows, recordHeadBytes, writeLogHeader } from './log/log-format.ts';
 export * from './log/log-replay.ts';

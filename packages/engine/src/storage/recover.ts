@@ -6,8 +6,8 @@ import type { Thresholds } from '../base/thresholds.ts';
 import { type Chain, chainEnd } from './chain/chain.ts';
 import {
   type DataDirectories,
+  dataDirectoriesOf,
   findInitializeMarkers,
-  openDataDirectories,
   removeLeftovers,
   removeQuietly,
 } from './files/data-directories.ts';
@@ -17,7 +17,6 @@ import {
   type LogRepair,
   type RecordSink,
   type ReplayedLogs,
-  repairLogTail,
   replayLogs,
 } from './log/log-replay.ts';
 import type { SnapshotSource, SnapshotTarget } from './snapshot/snapshot-format.ts';
@@ -25,41 +24,56 @@ import { type LoadedSnapshot, looksWhole, readSnapshot } from './snapshot/snapsh
 import { snapshotBytes } from './snapshot/snapshot-writer.ts';
 
 /**
- * Recovers the state of a replica from its data directories: chooses a snapshot, replays the logs
- * on it, and repairs the remains of a crash.
+ * Loads the state of a replica from its data directories: chooses a snapshot, and replays the logs
+ * on it. Changes no file.
  *
  * Refuses a state in which an acknowledged transaction may be missing. An older snapshot is used
- * only if the logs continue it without a gap, at least up to the skipped newer snapshots. All data
- * that was read is durable afterwards, including data that an earlier process has written without a
- * sync.
+ * only if the logs continue it without a gap, at least up to the skipped newer snapshots.
  *
- * @param mayBeUnsynced whether a file that was read needs its sync; the caller may know better
  * @throws StorageError with file, offset, record and remedy
- * @throws DiskError when the disk cannot be read or written
+ * @throws DiskError when the disk cannot be read
  */
-export function recover(
+export function readHistory(
   disk: Disk,
   options: RecoveryOptions,
   state: RecoveryState,
-  mayBeUnsynced: (path: string) => boolean = () => true,
 ): RecoveryReport {
-  const { dataDir, dataLogDir, datadirAutocreate } = options;
-  const directories = openDataDirectories(disk, dataDir, dataLogDir, datadirAutocreate);
-  const report = new Recovery(disk, directories, options, state).run();
-  repairLogTail(disk, report.repairs);
-  for (const path of report.files.filter(mayBeUnsynced)) {
-    if (disk.sizeBytes(path) >= 0) disk.syncFile(path);
+  return new Recovery(disk, dataDirectoriesOf(options), options, state).run();
+}
+
+/**
+ * Makes the files of `readHistory` fit for new transactions: writes the snapshot of a new database,
+ * removes the remains of a crash, and syncs what an earlier process may have left in the cache.
+ *
+ * @param unsynced the files that may need a sync. Those that get it are taken out.
+ * @throws DiskError
+ */
+export function repairFiles(
+  disk: Disk,
+  { withLastZxid }: RecoveryOptions,
+  { directories, fresh, repairs, files }: RecoveryReport,
+  source: SnapshotSource,
+  unsynced: Set<string>,
+): void {
+  if (fresh) {
+    assert(source.lastZxid() === 0, 'a new database has no transactions', source.lastZxid());
+    const path = `${directories.snapshots}/${snapshotFileName(asZxid(0), 'none')}`;
+    // Written before the first transaction, because logs without a snapshot are refused.
+    disk.replaceSmallFile(path, snapshotBytes(source, withLastZxid));
+    removeQuietly(disk, findInitializeMarkers(disk, directories));
   }
+  for (const { action, file, offset } of repairs) {
+    if (action === 'removed') disk.remove(file);
+    else disk.truncate(file, offset);
+  }
+  for (const path of files) if (unsynced.delete(path)) disk.syncFile(path);
   removeLeftovers(disk, directories);
-  return report;
 }
 
 /** Options of a recovery, named as in `ReplicaConfig`. */
 export interface RecoveryOptions {
   readonly dataDir: string;
   readonly dataLogDir: string;
-  /** `datadir.autocreate`. */
-  readonly datadirAutocreate: boolean;
   /** `db.autocreate`: whether an empty database is intended. */
   readonly dbAutocreate: boolean;
   /** `snapshot.trust.empty`: whether logs without a snapshot are enough. */
@@ -72,9 +86,9 @@ export interface RecoveryOptions {
   readonly groupBytesMax: number;
   /** `forceSync`. Without it, a crash can damage more than the last group. */
   readonly sync: boolean;
-  /** The result of `findChain`. Default: the files have none. */
+  /** The chain, if it names all logs. Default: the files have none. */
   readonly chain?: Chain | null;
-  /** See `FoundChain`. */
+  /** See `unrecordedLogs`. */
   readonly closedZxid?: number | undefined;
   /** Default: `defaultThresholds`. */
   readonly limits?: Thresholds;
@@ -85,7 +99,6 @@ export function recoveryOptionsOf(config: ReplicaConfig): RecoveryOptions {
   return {
     dataDir: config.dataDir,
     dataLogDir: config.dataLogDir,
-    datadirAutocreate: config.snapshot.datadirAutocreate,
     dbAutocreate: config.snapshot.dbAutocreate,
     trustEmpty: config.snapshot.trustEmpty,
     withLastZxid: config.snapshot.serializeLastProcessedZxid,
@@ -115,7 +128,7 @@ export interface RecoveryReport {
    * start.
    */
   readonly lastZxid: Zxid;
-  /** Whether the database is new. Its snapshot.0 was written. */
+  /** Whether the database is new, so that `repairFiles` writes its snapshot.0. */
   readonly fresh: boolean;
   readonly snapshot: LoadedSnapshot | null;
   /** The chain that the logs were compared with, except for their end. */
@@ -276,16 +289,8 @@ class Recovery {
 
   #nothing(): RecoveryReport {
     const markers = findInitializeMarkers(this.#disk, this.#directories);
-    if (markers.length === 0 && !this.#options.dbAutocreate) {
-      return this.#report(asZxid(-1), null, null, null);
-    }
-    const { source } = this.#state;
-    assert(source.lastZxid() === 0, 'a new database has no transactions', source.lastZxid());
-    const path = `${this.#directories.snapshots}/${snapshotFileName(asZxid(0), 'none')}`;
-    // Written before the first transaction, because logs without a snapshot are refused.
-    this.#disk.replaceSmallFile(path, snapshotBytes(source, this.#options.withLastZxid));
-    removeQuietly(this.#disk, markers);
-    return { ...this.#report(asZxid(0), null, null, null), fresh: true };
+    const fresh = markers.length > 0 || this.#options.dbAutocreate;
+    return { ...this.#report(asZxid(fresh ? 0 : -1), null, null, null), fresh };
   }
 
   #report(

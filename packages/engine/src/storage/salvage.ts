@@ -3,7 +3,6 @@
  * ZooKeeper, it applies every transaction that it finds, whatever is missing before it.
  */
 import { asZxid, epochOf, formatZxid, JuteError, type Zxid } from '@meerkat/protocol';
-import { namedGapsMax } from '../base/limits.ts';
 import type { Disk } from '../base/ports.ts';
 import type { DataDirectories } from './files/data-directories.ts';
 import { listLogs, listSnapshots } from './files/file-names.ts';
@@ -76,6 +75,9 @@ export function salvage(
   if (lastZxid > last) gaps.push([last, lastZxid + 1]);
   return { lastZxid, gaps };
 }
+
+/** The gaps that a message names. Each takes some 30 characters of one line in the log. */
+const namedGapsMax = 20;
 
 /** Names the transactions that are given up with a tree. Nothing shows where a history ended. */
 export function lossText({ lastZxid, gaps }: AcceptedTree): string {

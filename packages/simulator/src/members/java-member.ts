@@ -20,7 +20,6 @@ import {
   opCodeOf,
   type Replica,
   recordHeadBytes,
-  recover,
   recoveredChain,
   recoveryOptionsOf,
   snapshotBytes,
@@ -31,6 +30,7 @@ import {
 import { asZxid, formatZxid, OpCode, type Zxid } from '@meerkat/protocol';
 import type { SimulatedPeerNetwork } from '@meerkat/world';
 import { speakLikeJava } from './java-wire.ts';
+import { recover } from './plain-recovery.ts';
 
 /**
  * Changes a replica that has not started yet.
@@ -44,7 +44,7 @@ export function behaveLikeJava(
   if (member === null) return;
   speakLikeJava(member, peers);
   const queue = new LogQueue(member, note);
-  const { storage, epochs, ensemble, disk, config } = member.context;
+  const { storage, database, epochs, ensemble, disk, config } = member.context;
   Object.defineProperty(member.context.backoff, 'isActive', { value: false });
   Object.defineProperty(member.context.voters, 'isMixed', { value: true });
   state.passwords.adopt = () => {};
@@ -52,7 +52,7 @@ export function behaveLikeJava(
   storage.history.recorder.abandon();
   const updateLater = storage.history.updateLater.bind(storage.history);
   storage.history.updateLater = (_change, next) => updateLater(null, next);
-  storage.history.recover = (database) => {
+  storage.recovery.start.run = () => {
     finishAdoption(disk, config.dataDir, config.dataLogDir);
     const report = recover(disk, recoveryOptionsOf(config), database);
     storage.history.recorder.begin(recoveredChain(report));

@@ -39,7 +39,7 @@ export const historyMutants: readonly Mutant[] = [
       script: 'hidden-gaps.test.ts',
       test: 'a member whose tree contradicts its log does not vote, and takes the state of the leader',
     },
-    file: 'engine/database/history-proof.ts',
+    file: 'engine/database/without-chain.ts',
     find: 'difference === null || ',
     replace: 'true || ',
   },

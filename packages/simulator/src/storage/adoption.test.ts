@@ -3,7 +3,6 @@ import test from 'node:test';
 import {
   announceAdoption,
   finishAdoption,
-  recover,
   snapshotBytes,
   snapshotFileName,
   TransactionLog,
@@ -11,6 +10,7 @@ import {
 } from '@meerkat/engine';
 import { asZxid } from '@meerkat/protocol';
 import { ManualClock, SeededRandom, SimulatedDisk } from '@meerkat/world';
+import { recover } from '../members/plain-recovery.ts';
 import { logOptions, ModelState, recoveryOptions } from '../testing/model-state.ts';
 
 const directories = {

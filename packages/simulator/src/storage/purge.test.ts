@@ -1,8 +1,9 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { type DiskError, filesToPurge, Purge, recover, truncateLog } from '@meerkat/engine';
+import { type DiskError, filesToPurge, Purge, truncateLog } from '@meerkat/engine';
 import { asZxid } from '@meerkat/protocol';
 import { ManualClock, SeededRandom, SimulatedDisk } from '@meerkat/world';
+import { recover } from '../members/plain-recovery.ts';
 import { CrashingStore } from '../testing/crashing-store.ts';
 import { ModelState, recoveryOptions } from '../testing/model-state.ts';
 

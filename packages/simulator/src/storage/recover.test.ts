@@ -4,7 +4,6 @@ import {
   loadEpochs,
   type RecoveryOptions,
   type RecoveryReport,
-  recover,
   StorageError,
   type StorageErrorKind,
   snapshotBytes,
@@ -14,6 +13,7 @@ import {
 } from '@meerkat/engine';
 import { asZxid, JuteWriter, type Zxid } from '@meerkat/protocol';
 import { ManualClock, SimulatedDisk } from '@meerkat/world';
+import { recover } from '../members/plain-recovery.ts';
 import { expectedNodes, logOptions, ModelState, recoveryOptions } from '../testing/model-state.ts';
 
 const directory = '/data/version-2';

@@ -1,10 +1,11 @@
 import assert from 'node:assert/strict';
 import { readdirSync, readFileSync } from 'node:fs';
 import { test } from 'node:test';
-import { recover, StorageError } from '@meerkat/engine';
+import { StorageError } from '@meerkat/engine';
 import { formatLong, formatZxid, JuteReader, readTxnHeader } from '@meerkat/protocol';
 import { ManualClock, SimulatedDisk } from '@meerkat/world';
 import { nodeGzip } from '@meerkat/world/node';
+import { recover } from '../members/plain-recovery.ts';
 import { ModelState, recoveryOptions } from '../testing/model-state.ts';
 
 const golden = new URL('../../../engine/src/storage/testdata/java-3.8.0/', import.meta.url);

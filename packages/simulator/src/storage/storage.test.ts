@@ -2,7 +2,6 @@ import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import {
   type DiskError,
-  recover,
   SnapshotWriter,
   TransactionLog,
   type TransactionLogListener,
@@ -11,6 +10,7 @@ import {
 import { asZxid, type Zxid } from '@meerkat/protocol';
 import { ManualClock, SimulatedDisk } from '@meerkat/world';
 import { nodeGzip } from '@meerkat/world/node';
+import { recover } from '../members/plain-recovery.ts';
 import { expectedNodes, logOptions, ModelState, recoveryOptions } from '../testing/model-state.ts';
 
 class Events implements TransactionLogListener {

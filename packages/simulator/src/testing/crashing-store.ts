@@ -2,7 +2,6 @@ import assert from 'node:assert/strict';
 import {
   type DiskError,
   Purge,
-  recover,
   SnapshotWriter,
   TransactionLog,
   type TransactionLogListener,
@@ -10,6 +9,7 @@ import {
 import { asZxid, formatZxid, type Zxid } from '@meerkat/protocol';
 import { ManualClock, type SeededRandom, SimulatedDisk } from '@meerkat/world';
 import { nodeGzip } from '@meerkat/world/node';
+import { recover } from '../members/plain-recovery.ts';
 import { expectedNodes, logOptions, ModelState, recoveryOptions } from './model-state.ts';
 
 const directory = '/data/version-2';

@@ -13,7 +13,6 @@ import { asZxid, JuteReader, type JuteWriter, writeTxnHeader, type Zxid } from '
 export const recoveryOptions: RecoveryOptions = {
   dataDir: '/data',
   dataLogDir: '/data',
-  datadirAutocreate: true,
   dbAutocreate: true,
   trustEmpty: false,
   withLastZxid: true,

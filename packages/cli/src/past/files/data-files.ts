@@ -24,6 +24,8 @@ export interface DataFiles {
   readonly recovery: RecoveryReport | Error;
   /** Replayed transactions whose digest is not that of the tree. */
   readonly digestMismatches: number;
+  /** The row of the start that would open the files; null if none would. */
+  readonly row: string | null;
   /** Why a server would not trust the recovered state; null when it would. */
   readonly doubt: StorageError | null;
   readonly setAside: readonly SetAsideFiles[];
@@ -72,14 +74,15 @@ export function probeDataFiles(config: ReplicaConfig, mayRun: boolean, dataBytes
     const newest = listLogs(disk, logs).at(-1);
     if (mayRun && newest !== undefined) disk.freezeEnd(newest);
     const database = databaseOn(disk, config);
-    const { digestMismatches, doubt, ...recovery } = database.recover();
+    const { digestMismatches, row, doubt, ...recovery } = database.recover();
     if (config.ensemble !== null) loadEpochs(disk, snapshots, recovery.lastZxid);
     const tree = recovery.files.length > 0 ? measureTree(database.tree, recovery, disk) : null;
-    return { recovery, digestMismatches, doubt, setAside, tree, entries };
+    return { recovery, digestMismatches, row, doubt, setAside, tree, entries };
   } catch (error) {
     return {
       recovery: error as Error,
       digestMismatches: 0,
+      row: null,
       doubt: null,
       setAside,
       tree: null,

@@ -1,11 +1,15 @@
 /** Explains why the files of voters keep a member from serving, and what an operator can do. */
 import { foundingText } from '../../base/leader-wait.ts';
 import type { ReplicaConfig } from '../../base/replica-config.ts';
-import { isAcceptable } from '../../database/history-proof.ts';
 import type { ReplicaStorage } from '../../database/replica-storage.ts';
 import type { QuorumVerifier } from '../../quorum/quorum-verifier.ts';
 import type { QuorumView } from '../../quorum/quorum-view.ts';
-import { discardAdvice, type HistoryIdentity, lossCommand } from '../../storage/index.ts';
+import {
+  discardAdvice,
+  type HistoryIdentity,
+  isAcceptable,
+  lossCommand,
+} from '../../storage/index.ts';
 import type { Standing, Standings } from './standings.ts';
 
 /** The member that waits. */

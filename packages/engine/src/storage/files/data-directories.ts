@@ -23,38 +23,31 @@ export function dataDirectoriesOf({
 }
 
 /**
- * Checks the data directories at the start, like the constructor of `FileTxnSnapLog.java`: creates
- * missing ones if allowed, and refuses files in the wrong directory.
+ * Checks the data directories at the start, like the constructor of `FileTxnSnapLog.java`.
  *
  * @param autocreate `datadir.autocreate`
  * @throws StorageError `directoryMissing`, `misplacedFiles`
- * @throws DiskError when a directory cannot be created
  */
-export function openDataDirectories(
+export function checkDataDirectories(
   disk: Disk,
-  dataDir: string,
-  dataLogDir: string,
+  { snapshots, logs }: DataDirectories,
   autocreate: boolean,
-): DataDirectories {
-  const directories = dataDirectoriesOf({ dataDir, dataLogDir });
-  const { snapshots, logs } = directories;
-  for (const [path, key] of [
-    [logs, 'dataLogDir'],
-    [snapshots, 'dataDir'],
-  ] as const) {
-    if (disk.sizeBytes(path) >= 0) continue;
-    if (!autocreate) {
-      throw new StorageError(
-        'directoryMissing',
-        { file: path },
-        'The data directory does not exist, and datadir.autocreate is false',
-        `Check that its disk is mounted and that ${key} is correct. If so, create the directory.`,
-      );
-    }
-    disk.makeDirectory(path);
+): void {
+  for (const [key, path] of Object.entries({ dataLogDir: logs, dataDir: snapshots })) {
+    if (autocreate || disk.sizeBytes(path) >= 0) continue;
+    throw new StorageError(
+      'directoryMissing',
+      { file: path },
+      'The data directory does not exist, and datadir.autocreate is false',
+      `Check that its disk is mounted and that ${key} is correct. If so, create the directory.`,
+    );
   }
   if (snapshots !== logs) refuseMisplacedFiles(disk, snapshots, logs);
-  return directories;
+}
+
+/** Creates the directories that are missing. @throws DiskError */
+export function makeDataDirectories(disk: Disk, { snapshots, logs }: DataDirectories): void {
+  for (const path of [logs, snapshots]) if (disk.sizeBytes(path) < 0) disk.makeDirectory(path);
 }
 
 /** ZOOKEEPER-2967: with swapped directories the database would look empty. */

@@ -74,6 +74,18 @@ export function readCurrentEpoch(disk: Disk, directory: string): number {
   return readEpoch(disk, `${directory}/${currentEpochFile}`) ?? 0;
 }
 
+/** Returns `currentEpoch` if it is after that of `historyId`, which only another program leaves. */
+export function laterEpoch(disk: Disk, directory: string, recordedEpoch: number): number | null {
+  try {
+    const epoch = readCurrentEpoch(disk, directory);
+    return epoch > recordedEpoch ? epoch : null;
+  } catch (error) {
+    // A member reports this when it loads its epochs, and a standalone server needs none.
+    if (!(error instanceof StorageError)) throw error;
+    return null;
+  }
+}
+
 /** Replaces `currentEpoch`, durably. The complete history of the epoch must be durable before. */
 export function writeCurrentEpoch(disk: Disk, directory: string, epoch: number): void {
   disk.replaceSmallFile(`${directory}/${currentEpochFile}`, utf8(String(epoch)));

@@ -10,7 +10,7 @@
  */
 import { decodeUtf8, sideFormat, utf8 } from '@meerkat/protocol';
 import { crc32 } from '../../base/checksums.ts';
-import { historyFileBytesMax, lineageMarksMax, storedListsMax } from '../../base/limits.ts';
+import { lineageMarksMax, storedListsMax } from '../../base/limits.ts';
 import type { Disk, Random, SmallFile } from '../../base/ports.ts';
 import { isVoterList, type VoterList } from '../../quorum/voter-list.ts';
 import type { DataDirectories } from './data-directories.ts';
@@ -96,6 +96,12 @@ export const noRecord: HistoryRecord = {
 
 export const historyIdFile = 'historyId';
 
+/**
+ * The size of the file with its updates, beyond which it is written anew. An update has about 600
+ * bytes, so one election in fifty pays the second sync, and a start still reads the file at once.
+ */
+export const historyFileBytesMax: number = 32 * 1024;
+
 /** Returns the final id of the files in a directory, and the id that a restore has replaced. */
 export function readHistoryId(
   disk: Pick<Disk, 'readSmallFile'>,
@@ -140,6 +146,20 @@ export function readHistoryRecord(
   const owner = isInteger(fields.owner) ? fields.owner : null;
   const aloneZxid = isInteger(fields.aloneZxid) ? fields.aloneZxid : -1;
   return { ...identity, epoch, address, durableZxids, fuzzyZxid, acceptedZxid, owner, aloneZxid };
+}
+
+/**
+ * Whether the two data directories belong to different histories. A provisional id may differ after
+ * a crash, and so may the one that a restore replaces.
+ */
+export function areMixed(ofSnapshots: HistoryRecord | null, ofLogs: HistoryRecord | null): boolean {
+  if (ofSnapshots === null || ofLogs === null || ofSnapshots.id === ofLogs.id) return false;
+  return ofSnapshots.isFinal && ofLogs.isFinal;
+}
+
+/** Whether a member has served from the files last. */
+export function isOfMember({ joined, owner, epoch }: HistoryRecord): boolean {
+  return joined.length > 0 || (owner === null ? epoch > 0 : owner !== noOwner);
 }
 
 /** Replaces both files, durably. */

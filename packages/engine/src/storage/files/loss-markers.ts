@@ -46,9 +46,14 @@ export function decideAutomatically(disk: Disk, dataDir: string): void {
   disk.replaceSmallFile(lossMarkerPath(dataDir, 'accept'), automatic);
 }
 
-/** Whether the acceptance of a loss comes from `decideAutomatically`. */
-export function isDecidedAutomatically(disk: Disk, dataDir: string): boolean {
-  return disk.sizeBytes(lossMarkerPath(dataDir, 'accept')) === automatic.length;
+/** The author of a decision `accept`. */
+export type Acceptance = 'operator' | 'automatic';
+
+/** Returns null without such a decision. */
+export function readAcceptance(disk: Disk, dataDir: string): Acceptance | null {
+  const sizeBytes = disk.sizeBytes(lossMarkerPath(dataDir, 'accept'));
+  if (sizeBytes < 0) return null;
+  return sizeBytes === automatic.length ? 'automatic' : 'operator';
 }
 
 /** Removes the files of all decisions. */

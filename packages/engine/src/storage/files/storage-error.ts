@@ -50,6 +50,8 @@ export interface StorageErrorPlace {
   readonly offset?: number;
   /** Number of the record in its file, starting at 0. */
   readonly record?: number;
+  /** The row of the table in `start-table.ts` that refuses the files. */
+  readonly row?: string;
 }
 
 /**
@@ -73,7 +75,8 @@ export class StorageError extends Error {
   constructor(kind: StorageErrorKind, place: StorageErrorPlace, what: string, remedy: string) {
     const offset = place.offset === undefined ? '' : `, offset ${place.offset}`;
     const record = place.record === undefined ? '' : `, record ${place.record}`;
-    const fault = `${what} (${place.file}${offset}${record})`;
+    const row = place.row === undefined ? '' : `; row ${place.row} of the start`;
+    const fault = `${what} (${place.file}${offset}${record}${row})`;
     super(`${fault}. ${remedy}`);
     this.fault = fault;
     this.kind = kind;
@@ -85,8 +88,39 @@ export class StorageError extends Error {
     this.#what = what;
   }
 
-  /** Returns the same fault with another remedy. */
-  withRemedy(remedy: string): StorageError {
-    return new StorageError(this.kind, this.#place, this.#what, remedy);
+  /** Returns the same fault as that of a row. */
+  inRow(row: string, remedy: string = this.remedy): StorageError {
+    return new StorageError(this.kind, { ...this.#place, row }, this.#what, remedy);
   }
+}
+
+/**
+ * The faults that an operator can accept. With `tree`, the server keeps the recovered tree and its
+ * files. With `salvage` there is none, so it makes one of all that can be read.
+ */
+const acceptances: Partial<Record<StorageErrorKind, 'tree' | 'salvage'>> = {
+  digestMismatch: 'tree',
+  logsMissing: 'tree',
+  historyIdDamaged: 'tree',
+  logGap: 'salvage',
+  logHeaderDamaged: 'salvage',
+  logRecordDamaged: 'salvage',
+  logWithoutSnapshot: 'salvage',
+  snapshotDamaged: 'salvage',
+  historiesMixed: 'salvage',
+};
+
+/** Whether the files have changed since they were written, so that a leader can replace them. */
+export function isDamage({ kind }: StorageError): boolean {
+  return kind !== 'directoryMissing' && kind !== 'misplacedFiles' && kind !== 'formatUnknown';
+}
+
+/** Whether an operator can accept a database in spite of this error. */
+export function isAcceptable({ kind }: StorageError): boolean {
+  return acceptances[kind] !== undefined;
+}
+
+/** Whether the tree that an operator can accept comes from `salvage`. */
+export function needsSalvage({ kind }: StorageError): boolean {
+  return acceptances[kind] === 'salvage';
 }

@@ -69,20 +69,12 @@ export interface ReplayOptions {
   readonly tearBytesMax: number;
   /** Default: the files have none. */
   readonly chain?: Chain | null | undefined;
-  /** See `FoundChain`. */
+  /** See `unrecordedLogs`. */
   readonly closedZxid?: number | undefined;
   /** Default: `defaultThresholds`. */
   readonly limits?: Thresholds | undefined;
   /** Receives the transactions up to `fromZxid` that are read on the way. */
   readonly skipRecord?: RecordSink | undefined;
-}
-
-/** Carries out the repairs that `replayLogs` has returned. */
-export function repairLogTail(disk: Disk, repairs: readonly LogRepair[]): void {
-  for (const repair of repairs) {
-    if (repair.action === 'removed') disk.remove(repair.file);
-    else disk.truncate(repair.file, repair.offset);
-  }
 }
 
 /**

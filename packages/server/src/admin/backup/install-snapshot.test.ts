@@ -33,5 +33,6 @@ test('a restored snapshot is not held against the chain of the logs that it repl
   disk.replaceSmallFile(snapshot.path, new Uint8Array(0));
   const replica = { directories, member: null, state: { lastProcessedZxid: 0 } } as Replica;
   installSnapshot(disk, replica, snapshot, 0);
-  assert.deepEqual(findChain(disk, directories), { chain: null, formerDirectory: null });
+  const { chain, formerDirectory } = findChain(disk, directories);
+  assert.deepEqual([chain, formerDirectory], [null, null]);
 });

@@ -40,7 +40,7 @@ export async function checkDataFiles(
   const ofEnd = served === null ? [] : await missingEnd(recovery, served);
   const findings = orOk(
     [...ofEnd, ...recoveryProblems(recovery, files), ...ofEntries],
-    `${basename(recovery.files[0] ?? '')} and ${replayed} lead to ${formatZxid(recovery.lastZxid)}`,
+    `${basename(recovery.files[0] ?? '')} and ${replayed} lead to ${formatZxid(recovery.lastZxid)} (row ${files.row} of the start)`,
   );
   return [...findings, ...setAside];
 }
