@@ -49,7 +49,7 @@ import { chainText, readChainFile, readHistoryRecord } from '#packages/engine/sr
 import { adminKeys } from '../../support/admin/admin-servers.ts';
 import { ArchiverProcess } from '../../support/archive/backup-commands.ts';
 import { drillEntries } from '../../support/archive/supervised-backup.ts';
-import { logFiles, newestLog } from '../../support/log-files.ts';
+import { endOfRecords, logFiles, newestLog } from '../../support/log-files.ts';
 import { filesIn } from '../../support/paths.ts';
 import { freePort } from '../../support/ports.ts';
 import { meerkatCommand, RunningProgram } from '../../support/running-program.ts';
@@ -194,6 +194,11 @@ async function chain(t: TestContext, folder: string, { tree }: Expected): Promis
   const log = newestLog(join(copy, 'data/version-2'));
   rmSync(log);
   await assert.rejects(serve(t, copy), (error: Error) => error.message.includes(basename(log)));
+  if (/^padded /m.test(readText(folder, 'data/version-2/chain'))) {
+    const whole = newestLog(join(folder, 'data/version-2'));
+    writeFileSync(log, readFileSync(whole).subarray(0, endOfRecords(whole) - 1));
+    await assert.rejects(serve(t, copy), /is cut short: it lacks its padding/);
+  }
   const { zk } = await serve(t, folder);
   assert.deepEqual(await readTree(zk), tree);
 }

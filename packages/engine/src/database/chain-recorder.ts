@@ -113,8 +113,8 @@ export class ChainRecorder implements LogRecorder {
     this.#writtenZxid = zxid;
   }
 
-  recordBegin(firstZxid: Zxid, done: DiskDone): void {
-    this.#chain = withLog(this.#closed(), firstZxid);
+  recordBegin(firstZxid: Zxid, isPadded: boolean, done: DiskDone): void {
+    this.#chain = withLog(this.#closed(), firstZxid, isPadded);
     this.#writtenZxid = firstZxid;
     this.#isEndDue = true;
     this.#write(done);

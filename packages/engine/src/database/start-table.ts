@@ -17,9 +17,10 @@
  *  2.5  they are a member's, and `historyId` is damaged            the tree
  *  2.6  `dataLogDir` is new, or not the one of the last start      the tree
  *  2.7  they end before their chain                                the tree
- *  2.8  a separate `dataLogDir` ends before the snapshot           the tree
- *  2.9  they lack a zxid that `historyId` has recorded             the tree
- *  2.10 the tree differs from the digests in the log               the tree
+ *  2.8  the open log was padded, and ends within a record          the tree
+ *  2.9  a separate `dataLogDir` ends before the snapshot           the tree
+ *  2.10 they lack a zxid that `historyId` has recorded             the tree
+ *  2.11 the tree differs from the digests in the log               the tree
  *
  *       The files                                                  and the server
  *  3.1  are refused, and a salvage is accepted                     writes it, and looks again
@@ -34,7 +35,7 @@
  * leader has sent its snapshot. A *salvage* is one snapshot of all that can be read. To open files,
  * a server cuts a torn end, syncs them, and records their chain.
  *
- * Rows 2.6 to 2.8 read the chain. `without-chain.ts` has the evidence for files that have none.
+ * Rows 2.6 to 2.9 read the chain. `without-chain.ts` has the evidence for files that have none.
  */
 import { assert, asZxid, counterOf, formatZxid } from '@meerkat/protocol';
 import type { ReplicaConfig } from '../base/replica-config.ts';
@@ -67,7 +68,7 @@ export interface OpeningRow {
   readonly number: string;
   readonly facts: FileFacts;
   readonly report: RecoveryReport;
-  /** The accepted faults of rows 2.1, and 2.5 to 2.10. */
+  /** The accepted faults of rows 2.1, and 2.5 to 2.11. */
   readonly ofMember: StorageError | null;
   readonly fault: StorageError | null;
 }
@@ -126,7 +127,9 @@ export function fileFault(facts: FileFacts): StorageError | null {
   if (!facts.hasData) return lostDatabase(facts);
   if (recovery instanceof StorageError) {
     if (!needsSalvage(recovery)) return recovery.inRow('2.4');
-    return mixture(facts) ?? recovery.inRow('2.4', remedyOf(config, recovery.remedy));
+    return (
+      mixture(facts) ?? recovery.inRow('2.4', remedyOf(config, `${recovery.remedy} ${hotCopy}`))
+    );
   }
   if (recovery.files.length === 0) return null;
   return (
@@ -134,6 +137,7 @@ export function fileFault(facts: FileFacts): StorageError | null {
     damagedHistoryId(facts) ??
     movedLogs(facts) ??
     missingEnd(facts, recovery) ??
+    shortenedLog(facts, recovery) ??
     outdatedLogs(facts, recovery) ??
     missingZxid(facts) ??
     wrongTree(facts, recovery)
@@ -210,7 +214,16 @@ function missingEnd(facts: FileFacts, report: RecoveryReport): StorageError | nu
   const extent = isShort
     ? `the files end at ${formatZxid(lastZxid)}, but have reached ${end}`
     : `it may have had transactions after ${formatZxid(lastZxid)}`;
-  return logsMissing('2.7', facts, `${what}: ${extent}`);
+  return logsMissing('2.7', facts, `${what}: ${extent}`, repairOfEnd);
+}
+
+/** A log that ends with a whole record is no evidence: every server cuts its logs like that. */
+function shortenedLog(facts: FileFacts, { chain, replay }: RecoveryReport): StorageError | null {
+  const [recorded, read] = [chain?.logs.at(-1), replay?.logs.at(-1)];
+  if (!chain?.isOpen || !recorded?.isPadded) return null;
+  if (read?.firstZxid !== recorded.firstZxid || !read.endsInRecord) return null;
+  const what = `The log ${logFileName(asZxid(read.firstZxid))} is cut short: it lacks its padding, and ends within the transaction after ${formatZxid(read.lastZxid)}`;
+  return logsMissing('2.8', facts, what, repairOfEnd);
 }
 
 /**
@@ -224,31 +237,35 @@ function outdatedLogs(facts: FileFacts, report: RecoveryReport): StorageError | 
   const endZxid = Math.max(chainEnd(chain), replay?.logs.at(-1)?.lastZxid ?? 0);
   if (endZxid === 0 || endZxid >= snapshot.zxid || counterOf(snapshot.zxid) === 0) return null;
   const what = `The logs are an older copy: they end at ${formatZxid(endZxid)}, before the snapshot at ${formatZxid(snapshot.zxid)}`;
-  return logsMissing('2.8', facts, what);
+  return logsMissing('2.9', facts, what, repairOfEnd);
 }
 
 function missingZxid(facts: FileFacts): StorageError | null {
   if (facts.missingZxid === null) return null;
   const what = `The files have had transaction ${formatZxid(facts.missingZxid)}, but it is gone`;
-  return logsMissing('2.9', facts, what);
+  return logsMissing('2.10', facts, what);
 }
 
 function wrongTree({ digests, config }: FileFacts, report: RecoveryReport): StorageError | null {
   if (digests === null || digests.areWrong) return null;
   return new StorageError(
     'digestMismatch',
-    { file: report.files.at(-1) ?? report.directories.logs, row: '2.10' },
+    { file: report.files.at(-1) ?? report.directories.logs, row: '2.11' },
     `The tree differs from the digests in the log since ${formatZxid(digests.firstZxid)}: ` +
       'transactions before it are missing, or the snapshot is wrong',
     remedyOf(config, 'Put the missing log back, or restore a backup.'),
   );
 }
 
+const repairOfLogs = 'Check dataLogDir and its volume, or put the missing logs back.';
+const hotCopy = 'A copy that was made while the server ran can look like this too.';
+const repairOfEnd = `${repairOfLogs} ${hotCopy}`;
+
 function logsMissing(
   row: string,
   { config, directories }: FileFacts,
   what: string,
-  repair = 'Check dataLogDir and its volume, or put the missing logs back.',
+  repair = repairOfLogs,
 ): StorageError {
   const place = { file: directories.logs, row };
   return new StorageError('logsMissing', place, what, remedyOf(config, repair));

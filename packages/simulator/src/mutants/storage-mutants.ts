@@ -89,4 +89,20 @@ export const storageMutants: readonly Mutant[] = [
     find: 'nodes.setAclId(existing, aclId);',
     replace: '',
   },
+  {
+    name: 'shortened-log-is-torn',
+    fault: 'a padded log that ends within a record passes for a torn write',
+    detectedBy: { script: 'start-table.test.ts', test: 'a padded log is refused wherever' },
+    file: 'engine/database/start-table.ts',
+    find: '!read.endsInRecord',
+    replace: 'true',
+  },
+  {
+    name: 'padding-not-synced',
+    fault: 'a group is written into padding that is not durable',
+    detectedBy: { script: 'start-table.test.ts', test: 'no power failure makes a log look' },
+    file: 'engine/storage/log/transaction-log.ts',
+    find: 'sync && this.#position > 0, ',
+    replace: 'false, ',
+  },
 ];

@@ -235,6 +235,24 @@ test('files are extended in the steps of FilePadding.java', () => {
   assert.deepEqual(zxidsOf(disk, 'log.1'), [1, 2, 3, 4, 5]);
 });
 
+test('a padded file needs one sync for its first group, and a full disk costs only the padding', () => {
+  const { clock, disk, groups, log, append } = setUp({ preAllocBytes: 8192 });
+  let [syncs, isFull] = [0, false];
+  disk.fault = ({ kind, bytes }) => {
+    if (kind === 'sync') syncs++;
+    return isFull && bytes?.length === 1 ? 'ENOSPC' : null;
+  };
+  for (let zxid = 1; zxid <= 4; zxid++) {
+    append(zxid, zxid, 3000);
+    log.flush();
+    clock.runToEnd();
+    assert.equal(syncs, zxid);
+    isFull = true;
+  }
+  assert.equal(groups.groups.length, 4);
+  assert.deepEqual([zxidsOf(disk, 'log.1'), zxidsOf(disk, 'log.2')], [[1], [2, 3, 4]]);
+});
+
 test('a failed sync is final: it is reported once, and nothing is durable afterwards', () => {
   const { clock, disk, groups, log, append } = setUp();
   append(1, 1);

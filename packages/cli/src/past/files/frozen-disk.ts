@@ -12,8 +12,9 @@ export class FrozenDisk extends NodeDisk {
    * take them for data behind the end. A log with a record that stays unreadable is left as it is.
    */
   freezeEnd({ path }: DataFile): void {
-    const { offset, ending } = readToEnd(path);
-    const isGrowing = ending === 'clean' || ending === 'empty' || readToEnd(path).offset > offset;
+    const { offset, ending, endsInRecord } = readToEnd(path);
+    const isWhole = (ending === 'clean' && !endsInRecord) || ending === 'empty';
+    const isGrowing = isWhole || readToEnd(path).offset > offset;
     if (isGrowing) this.#growing = { path, sizeBytes: offset };
   }
 

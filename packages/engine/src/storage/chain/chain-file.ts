@@ -7,10 +7,11 @@
  * start 0x0 <CRC-32>
  * log 0x100000001 <CRC-32>
  * end 0x100000033 <CRC-32>
- * log 0x200000001 <CRC-32>
+ * padded 0x200000001 <CRC-32>
  * ```
  *
  * A new log only adds lines, which takes one sync. The lines before the first invalid one count.
+ * `padded` is a `log` with `isPadded`. 0.8.0 reads both alike, because it ignores the key.
  *
  * The log must not wait for the disk of the snapshots. So if the directories differ, the file in
  * `dataDir` changes only when the logs move, or continue a leader's snapshot. It has `moves`, and
@@ -43,8 +44,10 @@ export function chainText({ moves, chain, directory }: ChainContent): string {
   if (directory !== null) lines.push(`directory ${JSON.stringify(directory)}`);
   if (chain !== null) {
     lines.push(`start ${formatZxid(chain.startZxid)}`);
-    for (const { firstZxid, lastZxid } of chain.logs)
-      lines.push(`log ${formatZxid(firstZxid)}`, `end ${formatZxid(lastZxid)}`);
+    for (const { firstZxid, lastZxid, isPadded } of chain.logs) {
+      const key = isPadded ? 'padded' : 'log';
+      lines.push(`${key} ${formatZxid(firstZxid)}`, `end ${formatZxid(lastZxid)}`);
+    }
     if (chain.isOpen) lines.pop();
   }
   return formatLine + lines.map((line) => `${withChecksum(line)}\n`).join('');
@@ -70,7 +73,8 @@ export function readChainFile(
   const logs: ChainLog[] = [];
   for (let at = 0; at < rest.length; at += 2) {
     const firstZxid = Number(rest[at]?.value);
-    logs.push({ firstZxid, lastZxid: Number(rest[at + 1]?.value ?? firstZxid) });
+    const log = { firstZxid, lastZxid: Number(rest[at + 1]?.value ?? firstZxid) };
+    logs.push(rest[at]?.key === 'padded' ? { ...log, isPadded: true } : log);
   }
   const isOpen = rest.length % 2 === 1;
   return { ...content, chain: { startZxid: Number(second.value), logs, isOpen } };

@@ -24,6 +24,8 @@ export interface ChainLog {
   /** The zxid in the name of the file. */
   readonly firstZxid: number;
   readonly lastZxid: number;
+  /** Whether each record is followed by durable padding, so that no crash ends the file in one. */
+  readonly isPadded?: true;
 }
 
 /** Returns a chain without logs. */
@@ -42,10 +44,11 @@ export function closedEnd(chain: Chain): number {
 }
 
 /** Returns the chain with a new, open log. */
-export function withLog(chain: Chain, firstZxid: number): Chain {
+export function withLog(chain: Chain, firstZxid: number, isPadded = false): Chain {
   assert(!chain.isOpen, 'a log ends before the next one begins', firstZxid);
   assert(firstZxid > chainEnd(chain), 'a new log follows the chain', firstZxid);
-  return { ...chain, logs: [...chain.logs, { firstZxid, lastZxid: firstZxid }], isOpen: true };
+  const log = { firstZxid, lastZxid: firstZxid, ...(isPadded && { isPadded }) };
+  return { ...chain, logs: [...chain.logs, log], isOpen: true };
 }
 
 /** Returns the chain whose last log has reached `lastZxid`. */
@@ -63,7 +66,7 @@ export function withCut(chain: Chain, zxid: number): Chain {
   if (zxid < chain.startZxid) return chainAt(0);
   const logs = chain.logs
     .filter(({ firstZxid }) => firstZxid <= zxid)
-    .map(({ firstZxid, lastZxid }) => ({ firstZxid, lastZxid: Math.min(lastZxid, zxid) }));
+    .map((log) => ({ ...log, lastZxid: Math.min(log.lastZxid, zxid) }));
   return { ...chain, logs, isOpen: false };
 }
 

@@ -49,6 +49,8 @@ export class LogFileReader {
   record = -1;
   /** Why `next` has returned false. */
   ending: LogFileEnd = 'clean';
+  /** Whether the file then has bytes left, but too few for the record or padding that they begin. */
+  endsInRecord = false;
 
   readonly #file: ReadableFile;
   readonly #fileBytes: number;
@@ -100,6 +102,7 @@ export class LogFileReader {
     this.offset = offset;
     this.record++;
     if (!this.#have(offset, recordHeadBytes)) {
+      this.endsInRecord = offset < this.#fileBytes;
       return this.#endWith(this.#restIsZero(offset) ? 'clean' : 'partial');
     }
     const at = offset - this.#base;
@@ -108,6 +111,8 @@ export class LogFileReader {
     const length = this.#view.getInt32(at + 8);
     if (length === 0 && checksum === 0 && checksumHigh === 0) return this.#endWith('clean');
     if (length <= 0 || offset + recordHeadBytes + length + 1 > this.#fileBytes) {
+      // A torn head has zeros in place of some bytes, so it never states too great a length.
+      this.endsInRecord = length > 0 && checksumHigh === 0 && offset < this.#fileBytes;
       return this.#endWith('partial');
     }
     if (!this.#have(offset, recordHeadBytes + length + 1)) return this.#endWith('partial');

@@ -52,6 +52,8 @@ export interface ReplayedLogs {
 /** A log as a replay has found it. */
 export interface ReplayedLog extends ChainLog {
   readonly path: string;
+  /** See `LogFileReader`. */
+  readonly endsInRecord: boolean;
 }
 
 /** Options of a replay. */
@@ -215,8 +217,9 @@ class Replay {
     }
     const previous = this.logs.at(-1);
     if (previous?.firstZxid === file.zxid && lastZxid > previous.lastZxid) this.logs.pop();
+    const { endsInRecord } = reader;
     if (lastZxid >= 0 && this.logs.at(-1)?.firstZxid !== file.zxid)
-      this.logs.push({ path: file.path, firstZxid: file.zxid, lastZxid });
+      this.logs.push({ path: file.path, firstZxid: file.zxid, lastZxid, endsInRecord });
   }
 
   /** Notes that something may be missing at the end of this file. */

@@ -29,6 +29,10 @@ import { writeRecordChecksums } from './record-checksums.ts';
  * A file is extended like ZooKeeper's (`FilePadding.java`: one byte at the end of the next step),
  * and zeros are written a little ahead of the records, between two groups. A sync is a third faster
  * when its blocks are allocated already. Existing files are never appended to.
+ *
+ * **With `sync`, a file is extended durably before a group needs the room,** so no crash makes it
+ * end within a record. The first extension shares the sync of the first group. It follows that
+ * group, because ZooKeeper refuses a file of zeros.
  */
 export class TransactionLog {
   readonly #disk: Disk;
@@ -53,13 +57,13 @@ export class TransactionLog {
   #path = '';
   /** File offset of the next record. */
   #position = 0;
-  /** Size of the file including its padding. */
+  /** Size of the file including its padding; 0 if it has none. */
   #paddedBytes = 0;
   /** Offset up to which zeros or records were written. */
   #filledBytes = 0;
   #lastGroupBytes = 0;
-  /** Whether the padding has to be checked, once per group. */
-  #paddingDue = false;
+  /** Whether the zeros have to be checked, once per group. */
+  #isFillDue = false;
 
   #step: Step = 'idle';
   #stepStartMs = 0;
@@ -228,7 +232,7 @@ export class TransactionLog {
   #startNextStep(): void {
     if (this.#failure !== null) return this.#refuse(this.#failure);
     if (this.#step !== 'idle' || this.isPaused) return;
-    if (this.#paddingDue && this.#pad()) return;
+    if (this.#isFillDue && this.#fill()) return;
     if (this.#isBarrierReached) return this.#passBarriers();
     if (this.#leaving.count === 0 && this.#flushRequested) this.#swap();
     if (this.#leaving.count > 0) return this.#writePart();
@@ -252,6 +256,7 @@ export class TransactionLog {
     const file = this.#file;
     assert(file !== null, 'a log that is written has a file');
     const newFile = this.#position === 0;
+    if (this.#paddedBytes > 0 && this.#neededBytes >= this.#paddedBytes) return this.#extend(file);
     assert(
       !newFile || group.partStart >= fileHeaderBytes,
       'there is room for a header',
@@ -264,10 +269,41 @@ export class TransactionLog {
       group.putHeader(start);
     }
     const bytes = group.writer.bytes;
-    this.#begin('group');
-    // A recorded file has to outlast a power failure, also without `sync`.
-    const sync = this.#options.sync || (newFile && this.#options.recorder !== undefined);
+    const isExtendedNext = newFile && this.#options.preAllocBytes > 0;
+    this.#begin(isExtendedNext ? 'firstGroup' : 'group');
+    const sync = this.#needsSync && !isExtendedNext;
     file.write(bytes, start, group.partEnd, this.#position, sync, this.#onStepDone);
+  }
+
+  /** A recorded file has to outlast a power failure, also without `sync`. */
+  get #needsSync(): boolean {
+    return this.#options.sync || (this.#position === 0 && this.#options.recorder !== undefined);
+  }
+
+  /** The size that the file has to exceed for the next group. */
+  get #neededBytes(): number {
+    const { partStart, partEnd } = this.#leaving;
+    return (this.#position || fileHeaderBytes) + partEnd - partStart + paddingRoomBytes;
+  }
+
+  #extend(file: WritableFile): void {
+    const { preAllocBytes, sync } = this.#options;
+    const steps = Math.floor((this.#neededBytes - fileHeaderBytes) / preAllocBytes) + 1;
+    this.#paddedBytes = fileHeaderBytes + steps * preAllocBytes;
+    this.#begin('extend');
+    file.write(zeros, 0, 1, this.#paddedBytes - 1, sync && this.#position > 0, this.#onStepDone);
+  }
+
+  /** A full disk may refuse the padding, and still take records. They go to a file without one. */
+  #onExtended(file: WritableFile, isRefused: boolean): void {
+    if (isRefused) this.#paddedBytes = 0;
+    if (this.#position > 0) {
+      this.#rollRequested ||= isRefused;
+      return this.#resume();
+    }
+    this.#begin('group');
+    if (this.#needsSync) file.sync(this.#onStepDone);
+    else this.#onGroupWritten();
   }
 
   /** The header and the first group are written together, so that no file has a header only. */
@@ -321,7 +357,7 @@ export class TransactionLog {
   #endStep(error: DiskError | null): void {
     const step = this.#step;
     assert(step !== 'idle', 'only a running disk operation ends');
-    if (step === 'group' && error !== null) this.#cutFailedGroup();
+    if ((step === 'group' || step === 'firstGroup') && error !== null) this.#cutFailedGroup();
     if (this.#failure !== null) {
       this.#step = 'idle';
       return this.#refuse(this.#failure);
@@ -333,6 +369,9 @@ export class TransactionLog {
       this.#step = 'idle';
       return this.#fail(error);
     }
+    const file = this.#file;
+    if (step === 'firstGroup' && file !== null) return this.#extend(file);
+    if (step === 'extend' && file !== null) return this.#onExtended(file, harmless);
     if (step === 'group') return this.#onGroupWritten();
     if (step === 'recordBegin') return this.#endGroup();
     if (step === 'barrier') this.#releaseBarriers(null);
@@ -366,7 +405,8 @@ export class TransactionLog {
     this.#groupMs = this.#clock.monotonicMs() - this.#stepStartMs;
     if (this.#position > 0 || recorder === undefined) return this.#endGroup();
     this.#begin('recordBegin');
-    recorder.recordBegin(this.#leaving.partFirstZxid, this.#onStepDone);
+    const isPadded = this.#options.sync && this.#paddedBytes > 0;
+    recorder.recordBegin(this.#leaving.partFirstZxid, isPadded, this.#onStepDone);
   }
 
   #endGroup(): void {
@@ -379,9 +419,8 @@ export class TransactionLog {
     this.#writtenZxid = group.partLastZxid;
     this.#options.onWritten?.(this.#path, this.#position, this.#writtenZxid);
     this.#lastGroupBytes = written;
-    this.#paddedBytes = Math.max(this.#paddedBytes, this.#position);
     this.#filledBytes = Math.max(this.#filledBytes, this.#position);
-    this.#paddingDue = this.#options.preAllocBytes > 0;
+    this.#isFillDue = true;
     const limit = this.#options.sizeLimitBytes;
     if (limit > 0 && this.#position > limit) this.#rollRequested = true;
     if (elapsedMs > this.#options.fsyncWarningMs) this.#listener.onSlowSync(elapsedMs);
@@ -408,22 +447,12 @@ export class TransactionLog {
     this.#startNextStep();
   }
 
-  /** Prepares the space ahead of the records. Returns true when an operation was started. */
-  #pad(): boolean {
+  /** Writes zeros ahead of the records. Returns true when an operation was started. */
+  #fill(): boolean {
     const file = this.#file;
-    this.#paddingDue = false;
+    this.#isFillDue = false;
     if (file === null || this.#rollRequested) return false;
-    const position = this.#position;
-    if (position + paddingRoomBytes >= this.#paddedBytes) {
-      const step = this.#options.preAllocBytes;
-      const steps = Math.floor((position + paddingRoomBytes - fileHeaderBytes) / step) + 1;
-      this.#paddedBytes = fileHeaderBytes + steps * step;
-      this.#paddingDue = true;
-      this.#begin('extend');
-      file.write(zeros, 0, 1, this.#paddedBytes - 1, false, this.#onStepDone);
-      return true;
-    }
-    const ahead = this.#filledBytes - position;
+    const ahead = this.#filledBytes - this.#position;
     // A large group hardly benefits from allocated blocks, and zeros would double the written data.
     if (this.#lastGroupBytes > this.#limits.logLongGroupBytes) return false;
     const zerosBytes = Math.min(this.#limits.logZerosBytes, zeros.length);
@@ -538,7 +567,7 @@ export interface LogRecorder {
   /** Whether the record lacks the end of the last file. */
   readonly isEndDue: boolean;
   /** The first group of a new file is durable, and so are all earlier files. */
-  recordBegin(firstZxid: Zxid, done: DiskDone): void;
+  recordBegin(firstZxid: Zxid, isPadded: boolean, done: DiskDone): void;
   /** All files are durable, and none of them will grow. */
   recordEnd(done: DiskDone): void;
 }
@@ -565,6 +594,7 @@ export interface TransactionLogListener {
 /** The current disk operation of the log. */
 type Step =
   | 'idle'
+  | 'firstGroup'
   | 'group'
   | 'recordBegin'
   | 'recordEnd'
