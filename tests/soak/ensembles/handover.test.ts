@@ -1,5 +1,5 @@
 import assert from 'node:assert/strict';
-import { cpSync, truncateSync } from 'node:fs';
+import { cpSync, statSync, truncateSync } from 'node:fs';
 import { join } from 'node:path';
 import type { TestContext } from 'node:test';
 import { endOfRecords, newestLog } from '../../support/log-files.ts';
@@ -84,7 +84,7 @@ async function handOver(context: TestContext, handover: Handover): Promise<void>
     } finally {
       await server.kill();
     }
-    if (handover.tornBytes !== undefined) tearNewestLog(server, handover.tornBytes);
+    if (handover.tornBytes !== undefined) tearNewestLog(server, handover.tornBytes, target);
   }
   context.diagnostic(`${turns.join(' -> ')}: ${nodeCount} nodes and sessions compared in the end`);
 }
@@ -109,10 +109,12 @@ async function dumpFiles(
   return content;
 }
 
-/** Truncates the last record, so that the last transaction is lost. */
-function tearNewestLog(server: ServerProcess, byteCount: number): void {
+/** Takes the end of the last record, as a power failure does. A log of Meerkat keeps its size. */
+function tearNewestLog(server: ServerProcess, byteCount: number, writer: Target): void {
   const path = newestLog(join(server.dataDirectory, 'version-2'));
+  const { size } = statSync(path);
   truncateSync(path, endOfRecords(path) - byteCount);
+  if (writer !== 'java') truncateSync(path, size);
 }
 
 function withoutZxid(dump: string): string[] {
