@@ -45,7 +45,12 @@ import { openRepository } from '#packages/cli/src/past/open-repository.ts';
 import { sessionSecretFile } from '#packages/engine/src/database/password-file.ts';
 import { ForeignVoters } from '#packages/engine/src/replication/trust/foreign-voters.ts';
 import { passwordStateIn } from '#packages/engine/src/sessions/session-passwords.ts';
-import { chainText, readChainFile, readHistoryRecord } from '#packages/engine/src/storage/index.ts';
+import {
+  chainText,
+  isChainRemoved,
+  readChainFile,
+  readHistoryRecord,
+} from '#packages/engine/src/storage/index.ts';
 import { adminKeys } from '../../support/admin/admin-servers.ts';
 import { ArchiverProcess } from '../../support/archive/backup-commands.ts';
 import { drillEntries } from '../../support/archive/supervised-backup.ts';
@@ -157,7 +162,9 @@ function historyIdsIn(folder: string): Record<string, string> {
 /** A chain that is not understood is written anew, which only a later loss would show. */
 function assertReadsChains(folder: string): void {
   for (const file of filesIn(folder).filter((name) => name.endsWith('version-2/chain'))) {
-    const content = readChainFile(new NodeDisk(), dirname(join(folder, file)));
+    const directory = dirname(join(folder, file));
+    if (isChainRemoved(new NodeDisk(), directory)) continue;
+    const content = readChainFile(new NodeDisk(), directory);
     assert.equal(content && chainText(content), readText(folder, file));
   }
 }

@@ -22,6 +22,8 @@ import {
  * open, and a recovery, a cut or an adoption while it is closed, so that no two writes overlap.
  */
 export class ChainRecorder implements LogRecorder {
+  /** Whether this process has stored the chain, or will have before the next record in `files`. */
+  isStored = false;
   readonly #disk: Disk;
   readonly #directories: DataDirectories;
   /** Null while the replica has no history. The file then stays, as evidence of what is missing. */
@@ -54,7 +56,7 @@ export class ChainRecorder implements LogRecorder {
   /** Forgets the chain of files that are being proved, or are not trusted. */
   forget(): void {
     this.#chain = null;
-    this.#isEndDue = false;
+    this.#isEndDue = this.isStored = false;
   }
 
   /**
@@ -103,6 +105,7 @@ export class ChainRecorder implements LogRecorder {
       }
       this.#isDirectoryDue = false;
       this.#isEndDue = this.#chain.isOpen;
+      this.isStored = true;
     } catch (error) {
       if (!(error instanceof DiskError) || error.code !== 'ENOSPC') throw error;
     }
@@ -153,6 +156,7 @@ export class ChainRecorder implements LogRecorder {
   storeLater(files: SmallFileWriter): void {
     if (this.#isAbandoned) return;
     this.#isEndDue = false;
+    this.isStored = true;
     files.replace(this.#steps(), () => {
       this.#isDirectoryDue = false;
     });

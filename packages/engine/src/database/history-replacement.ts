@@ -68,7 +68,7 @@ export class HistoryReplacement {
 
   /** Creates an empty database. Log no transaction until `files` has stored its snapshot. */
   createDatabase(): void {
-    const { history, needed, recovery } = this.#storage;
+    const { history, needed, files, recovery } = this.#storage;
     const { snapshots } = recovery.mustHaveDirectories();
     assert(this.#state.lastProcessedZxid <= 0, 'a new database has no transactions');
     this.#state.lastProcessedZxid = 0;
@@ -77,6 +77,7 @@ export class HistoryReplacement {
     const bytes = snapshotBytes(this.#database, serializeLastProcessedZxid);
     history.updateLater(null, { path, bytes });
     history.recorder.begin(chainAt(0));
+    history.recorder.storeLater(files);
     needed.onSnapshot(path, asZxid(0));
   }
 

@@ -14,6 +14,7 @@ import {
   type HistoryRecord,
   historyIdFile,
   isAdoptionBegun,
+  isChainRemoved,
   isLossDecided,
   isRestoredEpoch,
   laterEpoch,
@@ -59,6 +60,8 @@ export interface RecordFacts {
 export interface FileFacts extends RecordFacts, Omit<FoundChain, 'chain'>, Traces {
   /** Whether the chain is missing or lacks a log, as after ZooKeeper has written. */
   readonly hasUnknownLogs: boolean;
+  /** Whether the record has had a chain that no server has removed, and none can be read. */
+  readonly isChainLost: boolean;
   /** Whether a file `initialize` says that an empty database is intended. */
   readonly isInitialized: boolean;
   /** The tree that is now in the database, or why none could be loaded. */
@@ -94,6 +97,7 @@ export function observeFiles(
   const isOutdated = isOfOtherProgram || unrecorded !== null;
   const chain = isOutdated || !hasData ? null : recorded;
   const closedZxid = isOfOtherProgram ? undefined : unrecorded?.closedZxid;
+  const needsChain = records.record.hasChain && !isOfOtherProgram;
   const { contradictedZxid } = database;
   const options = { ...recoveryOptionsOf(config), chain, closedZxid };
   const recovery = attempt(() => readHistory(disk, options, database));
@@ -104,6 +108,7 @@ export function observeFiles(
     ...(isLoaded ? findTraces(disk, records, database, recovery, contradictedZxid) : noTraces),
     formerDirectory: isOutdated ? null : found.formerDirectory,
     hasUnknownLogs: recorded === null || unrecorded !== null,
+    isChainLost: needsChain && recorded === null && !isChainRemoved(disk, directories.logs),
     isInitialized: findInitializeMarkers(disk, directories).length > 0,
     recovery,
     acceptance,

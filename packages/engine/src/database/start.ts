@@ -1,7 +1,7 @@
 /** Carries out the rows of `start-table.ts`. */
 import { assert, epochOf, formatZxid, utf8 } from '@meerkat/protocol';
 import { crc32 } from '../base/checksums.ts';
-import type { Disk, Ports } from '../base/ports.ts';
+import { type Disk, DiskError, type Ports } from '../base/ports.ts';
 import type { ReplicaConfig } from '../base/replica-config.ts';
 import {
   type AcceptedTree,
@@ -193,7 +193,14 @@ export class Start {
     const record = history.record ?? noRecord;
     const id = record.id ?? drawHistoryId(this.#ports.random);
     const aloneZxid = wasOfMember || isOfMember(record) ? lastZxid : record.aloneZxid;
-    history.update({ id, isFinal: true, joined: [], keepers: [], durableZxids: [], aloneZxid });
+    const alone = { id, isFinal: true, joined: [], keepers: [], durableZxids: [], aloneZxid };
+    try {
+      history.update({ ...alone, hasChain: record.hasChain || history.recorder.isStored });
+    } catch (error) {
+      // The files of an earlier release also start on a full disk, which a purge may then free.
+      if (!(error instanceof DiskError) || error.code !== 'ENOSPC') throw error;
+      history.update(alone);
+    }
     removeLossMarkers(this.#disk, this.#config.dataDir);
   }
 }

@@ -23,7 +23,6 @@ import {
   listSnapshots,
   noRecord,
   readHistoryRecord,
-  removeChain,
   SetAside,
   type SetAsideKind,
   SmallFileWriter,
@@ -91,7 +90,7 @@ export class StoredHistory {
   }
 
   /**
-   * Does the same through `files`.
+   * Does the same through `files`, and records that there is a chain.
    *
    * @param change null for none
    * @param next a file that is replaced once the record is durable
@@ -100,7 +99,7 @@ export class StoredHistory {
     this.#stored = this.stored;
     if (change === null) return next && this.files.replace([[next]]);
     const [before, written] = [this.#record ?? noRecord, this.#text];
-    const record = { ...before, ...change };
+    const record = { ...before, ...change, hasChain: before.hasChain || this.recorder.isStored };
     if (written !== null && this.doubt === null && isSame(record, before)) {
       return this.updateLater(null, next);
     }
@@ -144,8 +143,7 @@ export class StoredHistory {
 
   /** Removes the chain and the record of directories without data, for another history. */
   clear(): void {
-    removeChain(this.#disk, this.#directories);
-    for (const path of this.#existing([historyIdFile])) this.#disk.remove(path);
+    for (const path of this.#existing([historyIdFile, chainFile])) this.#disk.remove(path);
     this.#record = this.#text = null;
   }
 

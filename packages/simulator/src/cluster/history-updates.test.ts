@@ -71,7 +71,7 @@ test('the file of 0.4.0 opens whole, and gets the list of the next leader', () =
     const record = recordOf(member);
     assert.ok(record !== null);
     const old = `${historyText(record).split('\n').slice(0, 4).join('\n')}\n`;
-    assert.deepEqual(read(old), { ...record, lists: [] });
+    assert.deepEqual(read(old), { ...record, lists: [], hasChain: false });
     member.disk.place(pathOf(member), utf8(old));
   }
   cluster.start().advance(100);

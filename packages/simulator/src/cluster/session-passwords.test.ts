@@ -161,8 +161,10 @@ test('the damaged chains of members open no session to a computed password', () 
   const owner = cluster.open(cluster.leader, { timeOut });
   assert.equal(owner.call(...create('/a')).err, ErrorCode.ok);
   cluster.crash(cluster.members, 'kill');
-  for (const { disk, snapshotDirectory } of cluster.members)
-    disk.place(`${snapshotDirectory}/chain`, utf8('format 1\nmov'));
+  for (const { disk, snapshotDirectory } of cluster.members) {
+    const path = `${snapshotDirectory}/chain`;
+    disk.corrupt(path, disk.sizeBytes(path) - 2, 0x78);
+  }
   assertNobodyComputes(cluster.start());
   assert.ok(resumes(cluster, cluster.leader, owner.session));
 });

@@ -1,5 +1,10 @@
 /** Reads and replaces the data files of members. */
-import { chainFile, type HistoryRecord, readHistoryRecord } from '@meerkat/engine';
+import {
+  chainFile,
+  type HistoryRecord,
+  readHistoryRecord,
+  writeHistoryRecord,
+} from '@meerkat/engine';
 import type { Configurations } from '../checkers/configurations.ts';
 import type { EnsembleMember } from '../members/ensemble-member.ts';
 
@@ -38,6 +43,15 @@ export function replaceFiles(member: EnsembleMember, files: DataFiles): void {
 export function recordOf({ disk, snapshotDirectory }: EnsembleMember): HistoryRecord | null {
   const readSmallFile = (path: string): Uint8Array | null => disk.durableContent(path) ?? null;
   return readHistoryRecord({ readSmallFile }, snapshotDirectory);
+}
+
+/** Leaves the files of 0.7.0, which has no chain, on a member that is down. */
+export function leaveNoChain(member: EnsembleMember): void {
+  const { disk, snapshotDirectory: snapshots, logDirectory: logs } = member;
+  const record = recordOf(member);
+  if (record !== null)
+    writeHistoryRecord(disk, { snapshots, logs }, { ...record, hasChain: false });
+  for (const directory of new Set([snapshots, logs])) disk.remove(`${directory}/${chainFile}`);
 }
 
 /** Returns the members besides one that vote, or may vote soon. */

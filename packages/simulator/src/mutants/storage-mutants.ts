@@ -105,4 +105,20 @@ export const storageMutants: readonly Mutant[] = [
     find: 'sync && this.#position > 0, ',
     replace: 'false, ',
   },
+  {
+    name: 'lost-chain-unnoticed',
+    fault: 'files that have lost their chain pass for those of ZooKeeper',
+    detectedBy: { script: 'start-table.test.ts', test: 'row 2.7 refuses' },
+    file: 'engine/database/start-table.ts',
+    find: 'if (!facts.isChainLost) return null;',
+    replace: 'return null;',
+  },
+  {
+    name: 'removed-chain-is-lost',
+    fault: 'a crash after an adoption leaves files that seem to have lost their chain',
+    detectedBy: { script: 'start-table.test.ts', test: 'row 1.2 ends the same' },
+    file: 'engine/database/start-facts.ts',
+    find: ' && !isChainRemoved(disk, directories.logs)',
+    replace: '',
+  },
 ];

@@ -110,14 +110,15 @@ pin('fork-beside-zookeeper', 'the report of another tree after a TRUNC', (withhe
 const lengthInRecord = 8;
 const epochInRecord = recordHeadBytes + 14;
 
-pin('damaged-chain', 'a member that loses its log and its chain', (withheld) => {
+pin('damaged-chain', 'a member that loses its log and its line in the chain', (withheld) => {
   const cluster = new ScriptedCluster({ withheld }).start();
   write(cluster, '/a');
   cluster.advance(100);
   const [member] = cluster.followers;
   const lostFiles = new LostFiles(new SeededRandom(1), cluster.world);
   lostFiles.lose(member, (paths) => paths.at(-1) ?? '');
-  member.disk.corrupt(`${member.logDirectory}/chain`, 12, 0x78);
+  const chain = `${member.logDirectory}/chain`;
+  member.disk.corrupt(chain, member.disk.sizeBytes(chain) - 2, 0x78);
   lostFiles.beforeStart(member);
   cluster.world.start(member);
   lostFiles.onStarted(member);

@@ -1,6 +1,7 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { listLogs, listSetAside, listSnapshots } from '@meerkat/engine';
+import { leaveNoChain } from '../ensemble/data-files.ts';
 import {
   ScriptedCluster,
   type ScriptedClusterOptions,
@@ -46,13 +47,8 @@ function removeOldestLog(cluster: ScriptedCluster, member: EnsembleMember): void
 function removeIds({ members }: ScriptedCluster): void {
   for (const member of members) {
     member.disk.remove(`${member.snapshotDirectory}/historyId`);
-    removeChain(member);
+    leaveNoChain(member);
   }
-}
-
-/** Leaves what 0.7.0 writes. */
-function removeChain({ disk, logDirectory }: EnsembleMember): void {
-  disk.remove(`${logDirectory}/chain`);
 }
 
 test('a member whose tree contradicts its log does not vote, and takes the state of the leader', () => {
@@ -80,7 +76,7 @@ test('a member with a lost log still distrusts its files when it cannot store a 
   }
   ensemble.world.damageDisk(member, ({ disk, logDirectory }) => {
     disk.remove(listLogs(disk, logDirectory).at(-2)?.path ?? '');
-    removeChain(member);
+    leaveNoChain(member);
   });
   ensemble.world.start(member);
   const mismatches = member.mismatchesOnDamagedDisk;
@@ -103,7 +99,7 @@ for (const hasChain of [true, false]) {
       twoEpochs(['/second'], { config: { digestEnabled: false } }),
     ]) {
       removeOldestLog(cluster, cluster.member(3));
-      if (!hasChain) removeChain(cluster.member(3));
+      if (!hasChain) leaveNoChain(cluster.member(3));
       start(cluster, 1, 2, 3);
       const fault = hasChain
         ? /0x0 and 0x200000001 are missing|log.100000001 is missing/

@@ -1,7 +1,7 @@
 /** A member loses power at each disk operation with which it adopts the snapshot of its leader. */
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { chainFile, listLogs, listSnapshots, readChainFile } from '@meerkat/engine';
+import { listLogs, listSnapshots, readChainFile, removeChain } from '@meerkat/engine';
 import { ScriptedCluster } from '../ensemble/scripted-cluster.ts';
 import { type EnsembleMember, ProcessDied } from '../members/ensemble-member.ts';
 import { has, write } from '../testing/wrong-disks.ts';
@@ -178,9 +178,7 @@ for (const losesChains of [false, true]) {
       ([name, bytes]) => [name, bytes.slice()] as const,
     );
     for (const path of ['/e', '/f', '/g']) {
-      if (losesChains && path === '/e')
-        for (const each of [member.snapshotDirectory, member.logDirectory])
-          member.disk.remove(`${each}/${chainFile}`);
+      if (losesChains && path === '/e') removeChain(member.disk, member.config);
       write(cluster, path);
       cluster.start().advance(slowDiskMs);
       write(cluster, `${path}/child`);

@@ -188,5 +188,5 @@ test('an untrusted history is removed completely, including its oldest files', (
   place(clock, disk, 30);
   finishAdoption(disk, '/data', '/logs');
   assert.deepEqual(disk.list(directories.snapshots), ['snapshot.1e']);
-  assert.deepEqual(disk.list(directories.logs), []);
+  assert.deepEqual(disk.list(directories.logs), ['chain']);
 });

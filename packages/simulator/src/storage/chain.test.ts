@@ -1,4 +1,5 @@
 /** The chain of the logs: it shows each loss, and no other program or crash makes it show one. */
+
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import {
@@ -11,6 +12,7 @@ import {
   readChainFile,
 } from '@meerkat/engine';
 import { utf8 } from '@meerkat/protocol';
+import { leaveNoChain, recordOf } from '../ensemble/data-files.ts';
 import { ScriptedCluster, type ScriptedClusterOptions } from '../ensemble/scripted-cluster.ts';
 import type { EnsembleMember } from '../members/ensemble-member.ts';
 import { create } from '../model/operations.ts';
@@ -367,12 +369,38 @@ for (const [name, text] of Object.entries({
   emptied: '',
   damaged: 'format 1\nmoves 0 0\n',
 })) {
-  test(`a chain that is ${name} is written again from the files`, () => {
+  const spoil = ({ disk, logDirectory }: EnsembleMember): void => {
+    const path = `${logDirectory}/${chainFile}`;
+    if (text === null) disk.remove(path);
+    else disk.place(path, utf8(text));
+  };
+
+  for (const separateLogs of [false, true]) {
+    test(`a chain that is ${name} hides no lost log in ${separateLogs ? 'dataLogDir' : 'dataDir'}`, () => {
+      const [cluster, member] = running({ separateLogs });
+      stop(cluster, member);
+      member.disk.remove(newestLog(member));
+      spoil(member);
+      assert.match(refusalOf(cluster, member), /The file chain is missing or damaged/);
+    });
+  }
+
+  test(`a member whose chain is ${name} takes the data of its leader`, () => {
+    const [cluster, member] = running({ voters: 3 });
+    member.crash('power');
+    cluster.markDamaged(member);
+    spoil(member);
+    cluster.start();
+    assert.match(cluster.notices.join('\n'), /not trusted: The file chain is missing/);
+    for (const each of cluster.members) each.crash('power');
+    assertServes(cluster, '/c');
+  });
+
+  test(`a chain that is ${name} is written again from the files after accept-loss`, () => {
     const [cluster, member] = running();
     member.crash('power');
-    const path = `${member.logDirectory}/${chainFile}`;
-    if (text === null) member.disk.remove(path);
-    else member.disk.place(path, utf8(text));
+    spoil(member);
+    member.disk.place(lossMarkerPath(member.config.dataDir, 'accept'), new Uint8Array(0));
     assertServes(cluster, '/c');
     assert.deepEqual(readChainFile(member.disk, member.logDirectory)?.chain?.logs.slice(0, 2), [
       { firstZxid: 3, lastZxid: 4 },
@@ -380,6 +408,22 @@ for (const [name, text] of Object.entries({
     ]);
   });
 }
+
+test('the files of an earlier release get a chain, also after a start on a full disk', () => {
+  for (const refused of [/(chain|historyId)$/, /historyId$/]) {
+    const [cluster, member] = running();
+    member.crash('power');
+    leaveNoChain(member);
+    member.diskFault = ({ kind, path }) =>
+      kind === 'replace' && refused.test(path) ? 'ENOSPC' : null;
+    assert.ok(member.start());
+    assert.equal(recordOf(member)?.hasChain, false);
+    member.crash('power');
+    member.diskFault = () => null;
+    assertServes(cluster, '/c');
+    assert.equal(recordOf(member)?.hasChain, true);
+  }
+});
 
 test('a chain is no reason to refuse files that another program has continued and purged', () => {
   const [cluster, member] = running();

@@ -124,16 +124,23 @@ const refusals: Record<string, Row> = {
     tree: '/a',
   },
   '2.7': {
+    name: 'a log that is lost with the chain',
+    spoil: (member) => {
+      for (const name of ['log.4', 'chain']) member.disk.remove(`${member.logDirectory}/${name}`);
+    },
+    tree: '/ab',
+  },
+  '2.8': {
     name: 'an emptied newest log',
     spoil: (member) => member.disk.truncate(log(member, -1), 0),
     tree: '/ab',
   },
-  '2.8': {
+  '2.9': {
     name: 'a shortened newest log',
     spoil: (member) => member.disk.truncate(log(member, -1), (offsets(member)[1] ?? 0) + 20),
     tree: '/abc',
   },
-  '2.9': {
+  '2.10': {
     name: 'logs that end before the snapshot',
     spoil: ({ disk, snapshotDirectory }) => {
       const newest = listSnapshots(disk, snapshotDirectory).at(-1)?.path ?? '';
@@ -141,7 +148,7 @@ const refusals: Record<string, Row> = {
     },
     tree: '/a',
   },
-  '2.10': {
+  '2.11': {
     name: 'a recorded zxid that is gone',
     options: ofMembers,
     spoil: (member) => {
@@ -151,7 +158,7 @@ const refusals: Record<string, Row> = {
     },
     tree: '/abcd',
   },
-  '2.11': {
+  '2.12': {
     name: 'the later logs of ZooKeeper alone',
     spoil: (member) => {
       const snapshot = { ...member.config.snapshot, trustEmpty: true };
@@ -269,6 +276,23 @@ for (const [number, row] of Object.entries(starts)) {
   });
 }
 
+test('a server that has lost all files but historyId does not begin an empty tree', () => {
+  const scene = killed({ separateLogs: false });
+  remove(scene[1], /^(log|snapshot|chain)/);
+  scene[0].markDamaged(scene[1]);
+  assert.equal(outcomeOf(scene), '2.2');
+});
+
+test('each member records its chain in the first epoch, also without db.autocreate', () => {
+  const cluster = new ScriptedCluster();
+  cluster.member(1).wipe();
+  cluster.start().advance(100);
+  assert.deepEqual(
+    cluster.members.map((member) => recordOf(member)?.hasChain),
+    [true, true, true],
+  );
+});
+
 test('the doctor names the row that opens the files', () => {
   for (const number of ['3.3', '3.4', '3.5', '3.6']) {
     const [{ clock }, { disk, config }] = spoiled(starts[number] ?? assert.fail());
@@ -287,7 +311,7 @@ test('a padded log is refused wherever it is cut within a record, but not within
     member.disk.truncate(log(member, -1), sizeBytes);
     return outcomeOf(scene);
   };
-  for (let size = start + 1; size < end; size++) assert.equal(cutAt(size), '2.8', `at ${size}`);
+  for (let size = start + 1; size < end; size++) assert.equal(cutAt(size), '2.9', `at ${size}`);
   for (const size of [end, end + recordHeadBytes, 4096]) assert.equal(cutAt(size), '/abcd');
 });
 

@@ -26,6 +26,8 @@ import type { Chain, ChainLog } from './chain.ts';
 
 export const chainFile = 'chain';
 
+const removedText = `${formatLine}${withChecksum('none 0')}\n`;
+
 /** The content of the file. It has a chain or a directory. */
 export interface ChainContent {
   /**
@@ -56,7 +58,7 @@ export function chainText({ moves, chain, directory }: ChainContent): string {
 /**
  * Reads the file of one `version-2` directory.
  *
- * @returns null when it is missing, or damaged from its beginning
+ * @returns null when it is missing, removed, or damaged from its beginning
  * @throws StorageError `formatUnknown`
  */
 export function readChainFile(
@@ -81,8 +83,9 @@ export function readChainFile(
 }
 
 /**
- * Removes the files of a history that is being replaced. The one in `dataDir` goes first, because
- * alone it shows that the logs are lost.
+ * Removes the chain of a history that is being replaced. The file in `dataDir` goes first, because
+ * alone it shows that the logs are lost. That of the logs keeps one line, which tells it from a
+ * lost one until the next chain is written.
  */
 export function removeChain(
   disk: Disk,
@@ -90,8 +93,17 @@ export function removeChain(
   changer: DiskChanger = disk,
 ): void {
   const { snapshots, logs } = dataDirectoriesOf(parents);
-  for (const path of new Set([`${snapshots}/${chainFile}`, `${logs}/${chainFile}`]))
-    if (disk.sizeBytes(path) >= 0) changer.remove(path);
+  const ofData = `${snapshots}/${chainFile}`;
+  if (logs !== snapshots && disk.sizeBytes(ofData) >= 0) changer.remove(ofData);
+  if (disk.sizeBytes(logs) >= 0)
+    changer.replaceSmallFile(`${logs}/${chainFile}`, utf8(removedText));
+}
+
+/** Whether `removeChain` has left the file of a directory. */
+export function isChainRemoved(disk: Disk, versionDirectory: string): boolean {
+  return (
+    validLines(readSideFile(disk, `${versionDirectory}/${chainFile}`) ?? '')[0]?.key === 'none'
+  );
 }
 
 function validLines(text: string): { readonly key: string; readonly value: string }[] {

@@ -7,6 +7,7 @@
  *
  * Version 3 adds the lists, and *updates*: whole records at the end of the file, each after an
  * empty line. An update takes one sync instead of two. The last one with a valid CRC-32 counts.
+ * Version 4 adds `hasChain`.
  */
 import { decodeUtf8, sideFormat, utf8 } from '@meerkat/protocol';
 import { crc32 } from '../../base/checksums.ts';
@@ -66,6 +67,8 @@ export interface HistoryRecord extends HistoryIdentity {
   readonly owner: number | null;
   /** The last zxid when a member's files were started as a standalone server; -1 for none. */
   readonly aloneZxid: number;
+  /** Whether the files have had a durable `chain`, so that its absence is a loss. */
+  readonly hasChain: boolean;
 }
 
 /** The owner of files that were changed outside of their ensemble. */
@@ -92,6 +95,7 @@ export const noRecord: HistoryRecord = {
   acceptedZxid: -1,
   owner: null,
   aloneZxid: -1,
+  hasChain: false,
 };
 
 export const historyIdFile = 'historyId';
@@ -128,7 +132,7 @@ export function readHistoryRecord(
   const parts = lines.map((line, at) =>
     lines[at + 1] === checksumOf(line) ? parseFields(line) : null,
   );
-  const [first = null, , second = null, , third = null] = parts;
+  const [first = null, , second = null, , third = null, , fourth] = parts;
   if (first === null) return null;
   requireKnownFormat(file, first.version ?? null);
   // The first part alone would pass for a file of 0.3.0, which has no forks.
@@ -145,7 +149,8 @@ export function readHistoryRecord(
   if (typeof address !== 'string' || !isInteger(fuzzyZxid) || !isInteger(acceptedZxid)) return null;
   const owner = isInteger(fields.owner) ? fields.owner : null;
   const aloneZxid = isInteger(fields.aloneZxid) ? fields.aloneZxid : -1;
-  return { ...identity, epoch, address, durableZxids, fuzzyZxid, acceptedZxid, owner, aloneZxid };
+  const zxids = { durableZxids, fuzzyZxid, acceptedZxid, aloneZxid };
+  return { ...identity, epoch, address, ...zxids, owner, hasChain: fourth?.hasChain === true };
 }
 
 /**
@@ -189,11 +194,12 @@ export function historyFiles(
 
 /** Returns the content of a file without updates. */
 export function historyText(record: HistoryRecord): string {
-  const { marks, quorumEpoch, memory, owner, aloneZxid, lists, ...first } = record;
+  const { marks, quorumEpoch, memory, owner, aloneZxid, lists, hasChain, ...first } = record;
   return (
     partOf({ version: sideFormat, ...first }) +
     partOf({ version: lineageVersion, marks, quorumEpoch, memory, owner, aloneZxid }) +
-    partOf({ version: listsVersion, lists })
+    partOf({ version: listsVersion, lists }) +
+    (hasChain ? partOf({ version: chainVersion, hasChain }) : '')
   );
 }
 
@@ -265,6 +271,7 @@ function lineageIn({ marks, quorumEpoch, memory }: Readonly<Record<string, unkno
 
 const lineageVersion = 2;
 const listsVersion = 3;
+const chainVersion = 4;
 /** Hexadecimal digits. */
 const tagLength = 16;
 
