@@ -1,8 +1,17 @@
 import assert from 'node:assert/strict';
-import { cpSync, existsSync, mkdirSync, readdirSync, rmSync, writeFileSync } from 'node:fs';
+import {
+  cpSync,
+  existsSync,
+  mkdirSync,
+  readdirSync,
+  renameSync,
+  rmSync,
+  writeFileSync,
+} from 'node:fs';
 import { join } from 'node:path';
 import { type TestContext, test } from 'node:test';
 import { connect } from '@meerkat/client';
+import { backupKeys, writeAndStore } from '../support/archive/supervised-backup.ts';
 import { withClient } from '../support/clients.ts';
 import { Ensemble } from '../support/ensemble.ts';
 import { logFiles } from '../support/log-files.ts';
@@ -169,6 +178,40 @@ test('the doctor and the start miss the newest log, until the command in the mes
   assert.match(stdout, /gives up any transaction after 0x/);
   server.start();
   assert.deepEqual(await childrenOn(server), ['first']);
+});
+
+test('accept-loss refuses while the backup has the writes, and the restore that it offers keeps them', async (t) => {
+  const store = join(temporaryDirectory('backup'), 'store');
+  const server = new ServerProcess(await freePort(), { config: backupKeys(store) });
+  t.after(() => server.kill());
+  mkdirSync(store);
+  writeFileSync(join(server.dataDirectory, 'initialize'), '');
+  server.start();
+  await create(server, '/stored');
+  await writeAndStore(server);
+  await server.stop();
+  const accept = (...options: string[]) =>
+    runMeerkat(['accept-loss', server.configPath, ...options]);
+  const loseFiles = (names: RegExp): void => {
+    for (const name of server.dataFiles())
+      if (names.test(name)) rmSync(join(version2(server), name));
+  };
+  // The files have all that the backup has.
+  loseFiles(/^chain/);
+  assert.equal((await accept('--dry-run')).code, 0);
+
+  loseFiles(/^(log\.|snapshot\.(?!0$))/);
+  renameSync(store, `${store}-unmounted`);
+  assert.match((await accept()).stderr, /may have the lost writes, and cannot be read/);
+  assert.equal((await accept('--despite-backup', '--dry-run')).code, 0);
+  renameSync(`${store}-unmounted`, store);
+  const { code, stderr } = await accept();
+  assert.deepEqual([code, existsSync(join(server.dataDirectory, 'accept-loss'))], [1, false]);
+  const restore = /`[^`]*meerkat (restore [^`]+)`/.exec(stderr)?.[1] ?? assert.fail(stderr);
+  const restored = await runMeerkat([...restore.split(' '), '--apply']);
+  assert.equal(restored.code, 0, restored.stderr);
+  server.start();
+  assert.ok((await childrenOn(server)).includes('stored'));
 });
 
 test('a server that has lost its line dataLogDir names it, and serves when it is back', async (t) => {

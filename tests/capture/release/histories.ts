@@ -42,7 +42,7 @@ export async function fork(release: Release, folder: string): Promise<Expected> 
   return { tree, outputs: await outputsOf(release, folder, lines) };
 }
 
-/** Two of three members, with a pending `accept-loss` on one and `discard-data` on the other. */
+/** Three members, with a pending `accept-loss` on the first and `discard-data` on the second. */
 export async function decisions(release: Release, folder: string): Promise<Expected> {
   const ensemble = await startMembers(release, folder);
   const tree = await write(release, ensemble, '/app');
@@ -50,7 +50,7 @@ export async function decisions(release: Release, folder: string): Promise<Expec
   ensemble.members.forEach(keepStored);
   await runIn(folder, release.command, 'accept-loss 1/zoo.cfg');
   await runIn(folder, release.command, 'member discard-data 2/zoo.cfg');
-  keepOnly(folder, '1', '2');
+  keepOnly(folder, '1', '2', '3');
   return { tree };
 }
 
@@ -64,9 +64,9 @@ export async function automaticDecision(release: Release, folder: string): Promi
   await ensemble.kill();
   ensemble.members.forEach(keepStored);
   ensemble.member(2).wipe();
-  const { decideAutomatically } = (await release.load('engine/src/index.ts')) as typeof Engine;
+  const { writeAcceptance } = (await release.load('engine/src/index.ts')) as typeof Engine;
   const { NodeDisk } = (await release.load('server/src/index.ts')) as typeof Server;
-  decideAutomatically(new NodeDisk(), ensemble.member(1).dataDirectory);
+  writeAcceptance(new NodeDisk(), ensemble.member(1).dataDirectory, 'automatic');
   keepOnly(folder, '1', '2');
   return { tree };
 }

@@ -426,8 +426,12 @@ async function fork(t: TestContext, folder: string, expected: Expected): Promise
   assert.deepEqual([1, 2, 3].map(marksOf), [marks, marks, marks]);
 }
 
+/** Up to 0.8.0, the file `accept-loss` is empty, and needs no third voter. */
 async function decisions(t: TestContext, folder: string, expected: Expected): Promise<void> {
-  await assertMembersServe(t, folder, [1, 2], expected);
+  const text = readText(folder, '1/data/accept-loss');
+  const { format: _, ...shown } = JSON.parse(text || '{}') as { format?: number };
+  assert.deepEqual(readAcceptance(new NodeDisk(), join(folder, '1/data')), text ? shown : 'any');
+  await assertMembersServe(t, folder, text ? [1, 2, 3] : [1, 2], expected);
   assert.ok(existsSync(join(folder, '2/data/version-2.replaced-1')));
 }
 

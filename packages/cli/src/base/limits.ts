@@ -6,8 +6,6 @@ export const cliLimits = {
   recentLogsMax: 2,
   /** Time after which a restore takes a silent member for stopped. */
   runningMemberTimeoutMs: 3000,
-  /** Time for a running server to take the decision of `accept-loss`, ms. */
-  decisionTimeoutMs: 10_000,
   /** Time for an answer about the past: a little more than a server grants an undo. */
   pastTimeoutMs: 660_000,
   /** Time for the other members to answer, if the first one does not serve. */

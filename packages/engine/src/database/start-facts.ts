@@ -67,6 +67,8 @@ export interface FileFacts extends RecordFacts, Omit<FoundChain, 'chain'>, Trace
   /** The tree that is now in the database, or why none could be loaded. */
   readonly recovery: RecoveryReport | StorageError;
   readonly acceptance: Acceptance | null;
+  /** The tree that an acceptance would keep. A salvage is loaded only for an operator's one. */
+  readonly tree: AcceptedTree | null;
 }
 
 /** Gathers all facts, and loads the database unless other work comes first. @throws DiskError */
@@ -74,7 +76,7 @@ export function observe(disk: Disk, config: ReplicaConfig, database: Database): 
   return attempt(() => {
     const { dataDir, snapshot, ensemble } = config;
     checkDataDirectories(disk, dataDirectoriesOf(config), snapshot.datadirAutocreate);
-    // An adoption is also finished when the directory of a member is started as a standalone server.
+    // A standalone server may have the directory of a member, so it finishes an adoption too.
     if (isAdoptionBegun(disk, dataDir)) return 'adopting';
     if (ensemble !== null && isLossDecided(disk, dataDir, 'discard')) return 'discarded';
     return observeFiles(disk, config, database, readAcceptance(disk, dataDir));
@@ -89,7 +91,7 @@ export function observeFiles(
   acceptance: Acceptance | null,
 ): FileFacts {
   const records = observeRecords(disk, config);
-  const { directories, hasData } = records;
+  const { directories, hasData, ofSnapshots, ofLogs } = records;
   const { chain: recorded, ...found } = findChain(disk, directories);
   const unrecorded = recorded && unrecordedLogs(disk, directories, recorded);
   // ZooKeeper cuts logs without a change of the chain.
@@ -102,16 +104,25 @@ export function observeFiles(
   const options = { ...recoveryOptionsOf(config), chain, closedZxid };
   const recovery = attempt(() => readHistory(disk, options, database));
   const isLoaded = !(recovery instanceof StorageError) && recovery.files.length > 0;
+  const traces = isLoaded
+    ? findTraces(disk, records, database, recovery, contradictedZxid)
+    : noTraces;
+  let tree: AcceptedTree | null = null;
+  if (!(recovery instanceof StorageError || (isLoaded && areMixed(ofSnapshots, ofLogs))))
+    tree = { lastZxid: recovery.lastZxid, gaps: [] };
+  else if (acceptance !== null && acceptance !== 'automatic')
+    tree = loadSalvage(disk, records, database);
   return {
     ...records,
     ...found,
-    ...(isLoaded ? findTraces(disk, records, database, recovery, contradictedZxid) : noTraces),
+    ...traces,
     formerDirectory: isOutdated ? null : found.formerDirectory,
     hasUnknownLogs: recorded === null || unrecorded !== null,
     isChainLost: needsChain && recorded === null && !isChainRemoved(disk, directories.logs),
     isInitialized: findInitializeMarkers(disk, directories).length > 0,
     recovery,
     acceptance,
+    tree,
   };
 }
 

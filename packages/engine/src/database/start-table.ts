@@ -1,13 +1,14 @@
 /**
- * Decides what a server does with its files. **A start gathers facts (`start-facts.ts`), `chooseRow`
- * picks the first row that applies, and only then do files change (`start.ts`).** The functions here
- * read no disk. After a crash in any action, the next start ends with the same tree.
+ * Decides what a server does with its files. **A start gathers facts (`start-facts.ts`),
+ * `chooseRow` picks the first row that applies, and only then do files change (`start.ts`).** No
+ * function here reads a disk. After a crash in any action, the next start has the same result.
  *
  * ```text
  *       The server finds                                           and
  *  1.1  a missing directory, misplaced files, or a later format    stops
  *  1.2  a leader's snapshot that was being adopted                 finishes that, and looks again
  *  1.3  as a member, the decision of `discard-data`                sets all aside, and looks again
+ *  1.4  an `accept-loss` that has shown another loss or tree       withdraws it, and looks again
  *
  *       The files are refused if                                   `accept-loss` takes
  *  2.1  they are a member's, and the server is standalone          the tree
@@ -59,7 +60,7 @@ import type { FileFacts, RecordFacts, StartFacts } from './start-facts.ts';
 
 /** A row of the table, and the facts that its action needs. */
 export type StartRow =
-  | { readonly action: 'finishAdoption' | 'discard' }
+  | { readonly action: 'finishAdoption' | 'discard' | 'withdraw' }
   | { readonly action: 'refuse'; readonly fault: StorageError }
   | { readonly action: 'salvage'; readonly fault: StorageError; readonly facts: FileFacts }
   | OpeningRow;
@@ -81,7 +82,9 @@ export function chooseRow(facts: StartFacts): StartRow {
   if (facts === 'adopting') return { action: 'finishAdoption' };
   if (facts === 'discarded') return { action: 'discard' };
   const [ofMember, fault] = [memberFault(facts), fileFault(facts)];
-  const refused = [ofMember, fault].find((each) => each !== null && !isAccepted(each, facts));
+  const faults = [ofMember, fault].filter((each) => each !== null);
+  if (exceedsShownLoss(faults, facts)) return { action: 'withdraw' };
+  const refused = faults.find((each) => !isAccepted(each, facts));
   if (refused) return { action: 'refuse', fault: refused };
   if (fault !== null && needsSalvage(fault)) return { action: 'salvage', fault, facts };
   const report = facts.recovery;
@@ -96,10 +99,23 @@ function trustedRow({ digests }: FileFacts, { lastZxid, fresh }: RecoveryReport)
   return digests === null ? '3.6' : '3.5';
 }
 
+/** A crash during rows 3.1 and 3.2 leaves the same tree with fewer faults, which stays covered. */
+function exceedsShownLoss(faults: readonly StorageError[], facts: FileFacts): boolean {
+  const { acceptance: shown, tree } = facts;
+  if (shown === null || typeof shown === 'string') return false;
+  const shownGaps = new Set(shown.gaps.map(String));
+  return (
+    tree?.lastZxid !== shown.lastZxid ||
+    tree.gaps.some((gap) => !shownGaps.has(String(gap))) ||
+    faults.some(({ kind }) => !shown.faults.includes(kind))
+  );
+}
+
 /** Only an operator accepts a salvage, which cannot be withdrawn, or the end of an ensemble. */
 function isAccepted(fault: StorageError, { acceptance }: FileFacts): boolean {
-  if (needsSalvage(fault) || fault.kind === 'filesOfMember') return acceptance === 'operator';
-  return acceptance !== null && isAcceptable(fault);
+  if (acceptance === null) return false;
+  if (needsSalvage(fault) || fault.kind === 'filesOfMember') return acceptance !== 'automatic';
+  return isAcceptable(fault);
 }
 
 /**

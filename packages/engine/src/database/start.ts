@@ -27,7 +27,7 @@ import {
   snapshotFileName,
 } from '../storage/index.ts';
 import type { Database } from './database.ts';
-import { type FileFacts, loadSalvage, observe } from './start-facts.ts';
+import { type FileFacts, observe } from './start-facts.ts';
 import { chooseRow, type OpeningRow } from './start-table.ts';
 import type { StoredHistory } from './stored-history.ts';
 import { recoveredChain } from './without-chain.ts';
@@ -77,8 +77,16 @@ export class Start {
       if (row.action === 'open') return this.#open(row, salvaged);
       if (row.action === 'salvage') salvaged = this.#salvage(row.facts, row.fault);
       else if (row.action === 'discard') this.#discard();
+      else if (row.action === 'withdraw') this.#withdraw();
       else history.change(() => finishAdoption(disk, config.dataDir, config.dataLogDir));
     }
+  }
+
+  #withdraw(): void {
+    this.#disk.remove(lossMarkerPath(this.#config.dataDir, 'accept'));
+    const text =
+      'the files have changed since accept-loss has shown their loss, so that decision is withdrawn';
+    this.#history.notice('decision withdrawn', text);
   }
 
   /** The decision goes last, so a crash repeats this. */
@@ -93,10 +101,10 @@ export class Start {
    */
   #salvage(facts: FileFacts, fault: StorageError): Salvaged {
     const [disk, database, history] = [this.#disk, this.#database, this.#history];
-    const { directories, config } = facts;
+    const { directories, config, tree } = facts;
+    assert(tree !== null, 'the salvage that an operator has accepted is loaded');
     history.load();
     const wasOfMember = isOfMember(history.recordAtEpochFile());
-    const tree = loadSalvage(disk, facts, database);
     database.settleAt(tree.lastZxid);
     database.removeOrphans();
     const bytes = snapshotBytes(database, config.snapshot.serializeLastProcessedZxid);

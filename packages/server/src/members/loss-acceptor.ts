@@ -15,7 +15,6 @@
 import {
   type Clock,
   DiskError,
-  decideAutomatically,
   isLossDecided,
   type Member,
   PeerState,
@@ -23,6 +22,7 @@ import {
   removeLossMarkers,
   StorageError,
   type TimerListener,
+  writeAcceptance,
 } from '@meerkat/engine';
 import { errorText, formatZxid } from '@meerkat/protocol';
 import { serverLimits } from '../base/limits.ts';
@@ -152,7 +152,7 @@ export class LossAcceptor implements TimerListener {
   /** The member takes the file at once, so that it is not left for a later start. */
   #accept({ id, zxid }: LossOffer, others: readonly number[]): void {
     const { disk, config, storage, trust, view } = this.#member.context;
-    decideAutomatically(disk, config.dataDir);
+    writeAcceptance(disk, config.dataDir, 'automatic');
     this.#log.warn(
       `acceptLossAutomatically: server ${id} accepts a loss, and offers its tree at ${formatZxid(zxid)}. Writes that this tree lacks are given up`,
       {

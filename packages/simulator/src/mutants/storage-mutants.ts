@@ -121,4 +121,20 @@ export const storageMutants: readonly Mutant[] = [
     find: ' && !isChainRemoved(disk, directories.logs)',
     replace: '',
   },
+  {
+    name: 'any-loss-is-accepted',
+    fault: 'accept-loss also covers files that are lost after the command',
+    detectedBy: { script: 'start-table.test.ts', test: 'accept-loss does not cover' },
+    file: 'engine/database/start-table.ts',
+    find: 'if (exceedsShownLoss(faults, facts))',
+    replace: 'if (false)',
+  },
+  {
+    name: 'forgotten-decision-is-taken',
+    fault: 'an accept-loss from before the start gives up the later writes of an absent voter',
+    detectedBy: { script: 'earlier-decisions.test.ts', test: 'a forgotten accept-loss' },
+    file: 'engine/replication/trust/standings.ts',
+    find: 'row?.isPresent && !row.isForeign && ',
+    replace: 'true || ',
+  },
 ];

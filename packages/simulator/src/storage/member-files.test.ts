@@ -1,7 +1,7 @@
 /** The files of a member under a zoo.cfg that has lost its `server.N` lines. */
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { decideAutomatically, historyIdFile, lossMarkerPath } from '@meerkat/engine';
+import { historyIdFile, lossMarkerPath, writeAcceptance } from '@meerkat/engine';
 import { filesOf } from '../ensemble/data-files.ts';
 import { ScriptedCluster, type ScriptedClusterOptions } from '../ensemble/scripted-cluster.ts';
 import type { EnsembleMember } from '../members/ensemble-member.ts';
@@ -75,7 +75,7 @@ test('files that have returned to their ensemble need another accept-loss', () =
 
 test('acceptLossAutomatically does not let a member start standalone', () => {
   const [cluster, member] = stopped();
-  decideAutomatically(member.disk, member.config.dataDir);
+  writeAcceptance(member.disk, member.config.dataDir, 'automatic');
   assert.match(startAlone(cluster, member) ?? '', refusal);
 });
 

@@ -2,7 +2,6 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import {
-  decideAutomatically,
   LogFileReader,
   listLogs,
   listSetAside,
@@ -13,6 +12,7 @@ import {
   OfflineDatabase,
   type SnapshotConfig,
   type StorageErrorKind,
+  writeAcceptance,
 } from '@meerkat/engine';
 import { formatZxid, utf8 } from '@meerkat/protocol';
 import { SeededRandom } from '@meerkat/world';
@@ -548,7 +548,7 @@ test('an automatic acceptance salvages nothing', () => {
   cluster.markDamaged(member);
   removeLogs(member, 1);
   const files = filesOf(member);
-  decideAutomatically(member.disk, member.config.dataDir);
+  writeAcceptance(member.disk, member.config.dataDir, 'automatic');
   refusalOf(cluster, [member]);
   assert.deepEqual(filesOf(member), files);
 });

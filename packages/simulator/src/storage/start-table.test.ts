@@ -19,7 +19,7 @@ import { filesOf, recordOf, replaceFiles } from '../ensemble/data-files.ts';
 import { ScriptedCluster, type ScriptedClusterOptions } from '../ensemble/scripted-cluster.ts';
 import { type EnsembleMember, ProcessDied } from '../members/ensemble-member.ts';
 import { create } from '../model/operations.ts';
-import { autocreate } from '../testing/wrong-disks.ts';
+import { acceptShownLoss, autocreate } from '../testing/wrong-disks.ts';
 
 type Scene = readonly [ScriptedCluster, EnsembleMember];
 
@@ -58,16 +58,12 @@ function remove({ disk, snapshotDirectory, logDirectory }: EnsembleMember, names
       if (names.test(name)) disk.remove(`${directory}/${name}`);
 }
 
-function mark({ disk, config }: EnsembleMember, decision: 'accept' | 'discard'): void {
-  disk.place(lossMarkerPath(config.dataDir, decision), new Uint8Array(0));
-}
-
 /** Starts a server, and returns the row that refuses it, or the znodes of its tree. */
 function outcomeOf([cluster, member]: Scene): string {
   cluster.takeNotices();
   const hasStarted = member.start();
   const { replica } = member;
-  const names = [...'abcd'].filter(
+  const names = ['a', 'b', 'c', 'd'].filter(
     (name) => hasStarted && replica?.state.tree.znodes.find(utf8(`/${name}`), 0, 2) !== noNode,
   );
   cluster.advance(1);
@@ -79,7 +75,7 @@ function outcomeOf([cluster, member]: Scene): string {
 interface Row {
   readonly name: string;
   readonly options?: ScriptedClusterOptions;
-  readonly spoil: (member: EnsembleMember) => void;
+  readonly spoil: (member: EnsembleMember, cluster: ScriptedCluster) => void;
   /** The outcome; for a refusal, the one after `accept-loss`. */
   readonly tree?: string;
 }
@@ -179,8 +175,18 @@ const starts: Record<string, Row> = {
   '1.3': {
     name: 'discarded data',
     options: ofMembers,
-    spoil: (member) => mark(member, 'discard'),
+    spoil: ({ disk, config }) => disk.place(lossMarkerPath(config.dataDir, 'discard'), utf8('')),
     tree: '/',
+  },
+  '1.4': {
+    name: 'an accepted loss that has been repaired',
+    spoil: (member, cluster) => {
+      const [path, files] = [log(member, -1), filesOf(member)];
+      member.disk.remove(path);
+      acceptShownLoss(cluster, member);
+      member.disk.place(path, files.get('log.4') ?? assert.fail());
+    },
+    tree: '/abcd',
   },
   '3.3': {
     name: 'no files without db.autocreate',
@@ -224,7 +230,7 @@ function spoiled({ options, spoil }: Row): Scene {
   const [cluster, member] = killed(options);
   cluster.markDamaged(member);
   cluster.giveUp(1);
-  spoil(member);
+  spoil(member, cluster);
   return [cluster, member];
 }
 
@@ -264,7 +270,7 @@ for (const [number, row] of Object.entries(refusals)) {
   test(`row ${number} ends the same after accept-loss, with a crash at any step`, () => {
     assertSurvivesCrashes(() => {
       const scene = spoiled(row);
-      mark(scene[1], 'accept');
+      acceptShownLoss(...scene);
       return scene;
     }, row.tree ?? number);
   });
@@ -275,6 +281,31 @@ for (const [number, row] of Object.entries(starts)) {
     assertSurvivesCrashes(() => spoiled(row), row.tree);
   });
 }
+
+const laterLosses: Record<string, readonly [shown: string, row: string, lose: RegExp]> = {
+  'an earlier end': ['2.8', '2.8', /^log\.3$/],
+  'a wider gap': ['2.4', '2.4', /^(snapshot\.2|log\.1)$/],
+};
+
+for (const [name, [shown, number, lost]] of Object.entries(laterLosses)) {
+  test(`accept-loss does not cover ${name} than it has shown, but the next one does`, () => {
+    const scene = spoiled(refusals[shown] ?? assert.fail());
+    acceptShownLoss(...scene);
+    remove(scene[1], lost);
+    assert.equal(outcomeOf(scene), number);
+    assert.match(scene[0].notices.join('\n'), /that decision is withdrawn/);
+    acceptShownLoss(...scene);
+    assert.match(outcomeOf(scene), /^\//);
+  });
+}
+
+test('a forgotten accept-loss of a member does not start it as a standalone server', () => {
+  const scene = killed(ofMembers);
+  acceptShownLoss(...scene);
+  refusals['2.1']?.spoil(scene[1], scene[0]);
+  scene[0].markDamaged(scene[1]);
+  assert.equal(outcomeOf(scene), '2.1');
+});
 
 test('a server that has lost all files but historyId does not begin an empty tree', () => {
   const scene = killed({ separateLogs: false });

@@ -3,9 +3,15 @@ import {
   defaultReplicaConfig,
   type LossDecision,
   lossMarkerPath,
+  memberFilesError,
+  needsSalvage,
+  OfflineDatabase,
   type ReplicaConfig,
+  StorageError,
+  writeAcceptance,
 } from '@meerkat/engine';
 import { assert, ErrorCode } from '@meerkat/protocol';
+import { SeededRandom } from '@meerkat/world';
 import type { ScriptedCluster } from '../ensemble/scripted-cluster.ts';
 import type { EnsembleMember } from '../members/ensemble-member.ts';
 import { create, exists } from '../model/operations.ts';
@@ -43,7 +49,25 @@ export function served(cluster: ScriptedCluster, path: string): number[] {
     .map(({ id }) => id);
 }
 
-/** Does what `meerkat accept-loss` does, and waits for its effect. */
+/** Leaves the decision of `meerkat accept-loss`, which names the loss of the present files. */
+export function acceptShownLoss(
+  { clock }: ScriptedCluster,
+  { disk, config }: EnsembleMember,
+): void {
+  const database = new OfflineDatabase({ disk, clock, random: new SeededRandom(1) }, config);
+  let [lastZxid, fault]: [number, StorageError | null] = [-1, null];
+  try {
+    ({ lastZxid, doubt: fault } = database.recover());
+  } catch (error) {
+    if (!(error instanceof StorageError)) throw error;
+    fault = error;
+  }
+  const tree = fault && needsSalvage(fault) ? database.salvage() : { lastZxid, gaps: [] };
+  const faults = [memberFilesError(disk, config), fault].flatMap((each) => each?.kind ?? []);
+  writeAcceptance(disk, config.dataDir, { faults, ...tree, decidedMs: clock.wallMs() });
+}
+
+/** Leaves a decision that holds for any loss, and waits for its effect. */
 export function decide(cluster: ScriptedCluster, id: number, decision: LossDecision): void {
   const { disk, config } = cluster.member(id);
   disk.place(lossMarkerPath(config.dataDir, decision), new Uint8Array(0));

@@ -67,6 +67,9 @@
  *       than this member's; it is ahead, and not intact                 by 1.10          no
  *  1.10 is not intact, but the intact ones present meet every quorum    yes              no
  *
+ *       An `accept-loss` from before the start of this member           is taken
+ *  2.3  may be old, and the others may have served since                by `hasNobodyServedSince`
+ *
  *       The vote                                                                 counts
  *  3.4  names the leader of a final history that has replaced this member's      yes
  *  4.2  is from a looking voter whose list lacks this member                     no
@@ -254,6 +257,14 @@ export function areEnough(standings: Standings, sids: ReadonlySet<number>): bool
     return row?.isPresent === true && (row.isIntact || doAllCount);
   };
   return lists.stored.every((list) => list.containsQuorum(new Set(list.voters.filter(mayJoin))));
+}
+
+/** Whether all voters run, and none has another history or a later epoch than this member (2.3). */
+export function hasNobodyServedSince({ voters, view, evidence }: Standings): boolean {
+  return view.voters.every((sid) => {
+    const row = voters.get(sid);
+    return row?.isPresent && !row.isForeign && (row.claim?.epoch ?? 0) <= evidence.own.epoch;
+  });
 }
 
 /** Whether a server votes only by a stored list. */

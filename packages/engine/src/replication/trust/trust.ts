@@ -7,7 +7,12 @@ import type { EnsembleConfig } from '../../base/ensemble-config.ts';
 import type { Clock, Disk, Random } from '../../base/ports.ts';
 import type { Candidate, Notification, Weight } from '../../election/index.ts';
 import type { QuorumView } from '../../quorum/quorum-view.ts';
-import { type HistoryIdentity, isLossDecided, removeLossMarkers } from '../../storage/index.ts';
+import {
+  type HistoryIdentity,
+  isLossDecided,
+  readAcceptance,
+  removeLossMarkers,
+} from '../../storage/index.ts';
 import { claimIn, type HistoryClaim, parseClaimFields } from '../wire/history-claim.ts';
 import { type Claimant, Claims, emptyClaim } from './claims.ts';
 import { ForeignDisk, foreignDiskText } from './foreign-disk.ts';
@@ -30,6 +35,7 @@ import {
   candidacyOf,
   type Evidence,
   filesOf,
+  hasNobodyServedSince,
   isFormerVoter,
   type Standings,
   standingsOf,
@@ -61,6 +67,8 @@ export class Trust {
   readonly #foreignVoters: ForeignVoters;
   readonly #foreignDisk: ForeignDisk;
   #last: Standings | null = null;
+  /** The time of the `accept-loss` that this member has found at its start. */
+  #earlierDecisionMs: number | null = null;
 
   constructor(member: Host) {
     const { ensemble, config, disk } = member;
@@ -80,6 +88,7 @@ export class Trust {
   /** Reads the stored evidence, at the start. */
   load(snapshotDirectory: string): void {
     this.#foreignVoters.load(snapshotDirectory);
+    this.#earlierDecisionMs = this.#decisionMs();
   }
 
   /**
@@ -146,7 +155,11 @@ export class Trust {
   takeDecision(): boolean {
     const { storage, disk, config } = this.#member;
     if (this.#isDecided('discard')) return true;
-    if (!this.#isDecided('accept')) return false;
+    if (!this.#isDecided('accept')) {
+      // The reload has withdrawn the decision, so the next one needs a reload again.
+      if (storage.isDistrusted) this.#claims.isLossDecided = false;
+      return false;
+    }
     const mustReload = storage.isDistrusted && !this.#claims.isLossDecided;
     this.#claims.isLossDecided = true;
     if (mustReload) return true;
@@ -365,7 +378,16 @@ export class Trust {
   }
 
   #isDecided(decision: 'accept' | 'discard'): boolean {
-    return isLossDecided(this.#member.disk, this.#member.config.dataDir, decision);
+    if (!isLossDecided(this.#member.disk, this.#member.config.dataDir, decision)) return false;
+    if (decision === 'discard' || this.#earlierDecisionMs === null) return true;
+    return (
+      this.#decisionMs() !== this.#earlierDecisionMs || hasNobodyServedSince(this.#standings())
+    );
+  }
+
+  #decisionMs(): number | null {
+    const acceptance = readAcceptance(this.#member.disk, this.#member.config.dataDir);
+    return typeof acceptance === 'string' ? null : (acceptance?.decidedMs ?? null);
   }
 }
 

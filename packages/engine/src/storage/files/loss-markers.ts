@@ -2,9 +2,11 @@
  * The files in `dataDir` with which `meerkat accept-loss` tells a server, running or not,
  * what its operator has decided. The server removes them when it has taken the decision.
  */
-import { shellWord, utf8 } from '@meerkat/protocol';
+import { shellWord, sideFormat, utf8 } from '@meerkat/protocol';
 import type { Disk } from '../../base/ports.ts';
 import type { ReplicaConfig } from '../../base/replica-config.ts';
+import { parseFields } from './history-id.ts';
+import { readSideFile, requireKnownFormat } from './side-files.ts';
 
 /**
  * `accept`: the data of this server is the history, whatever it lacks. `discard`: this member gives
@@ -38,22 +40,45 @@ export function isLossDecided(disk: Disk, dataDir: string, decision: LossDecisio
   return disk.sizeBytes(lossMarkerPath(dataDir, decision)) >= 0;
 }
 
-/** The content of the file of `acceptLossAutomatically`. That of an operator is empty. */
-const automatic = utf8('automatic\n');
-
-/** Accepts a loss without an operator. @throws DiskError */
-export function decideAutomatically(disk: Disk, dataDir: string): void {
-  disk.replaceSmallFile(lossMarkerPath(dataDir, 'accept'), automatic);
+/** The loss that `meerkat accept-loss` has shown to its operator. */
+export interface ShownLoss {
+  /** The kinds of the errors that refuse the files. */
+  readonly faults: readonly string[];
+  /** As in `AcceptedTree`. */
+  readonly lastZxid: number;
+  readonly gaps: readonly (readonly [after: number, before: number])[];
+  /** Tells a repeated command from the one before. */
+  readonly decidedMs: number;
 }
 
-/** The author of a decision `accept`. */
-export type Acceptance = 'operator' | 'automatic';
+/**
+ * A decision `accept`. `automatic` is that of `acceptLossAutomatically`, and `any` the empty file
+ * of 0.8.0 and earlier releases.
+ */
+export type Acceptance = ShownLoss | 'automatic' | 'any';
 
-/** Returns null without such a decision. */
+/** Writes the file of a decision `accept`. @throws DiskError */
+export function writeAcceptance(disk: Disk, dataDir: string, of: ShownLoss | 'automatic'): void {
+  const text = of === 'automatic' ? of : JSON.stringify({ format: sideFormat, ...of });
+  disk.replaceSmallFile(lossMarkerPath(dataDir, 'accept'), utf8(`${text}\n`));
+}
+
+/**
+ * Returns null without such a decision. A damaged file shows a loss that no files have.
+ *
+ * @throws StorageError `formatUnknown`
+ */
 export function readAcceptance(disk: Disk, dataDir: string): Acceptance | null {
-  const sizeBytes = disk.sizeBytes(lossMarkerPath(dataDir, 'accept'));
-  if (sizeBytes < 0) return null;
-  return sizeBytes === automatic.length ? 'automatic' : 'operator';
+  if (!isLossDecided(disk, dataDir, 'accept')) return null;
+  const path = lossMarkerPath(dataDir, 'accept');
+  const text = readSideFile(disk, path)?.trim() ?? null;
+  if (text === null || text === 'automatic') return text;
+  if (text === '') return 'any';
+  const { format, faults, lastZxid, gaps, decidedMs } = parseFields(text) ?? {};
+  requireKnownFormat(path, format);
+  const listIn = <Item>(value: unknown): Item[] => (Array.isArray(value) ? (value as Item[]) : []);
+  const numbers = { lastZxid: Number(lastZxid), decidedMs: Number(decidedMs) || 0 };
+  return { faults: listIn(faults), gaps: listIn(gaps), ...numbers };
 }
 
 /** Removes the files of all decisions. */

@@ -49,7 +49,7 @@ export class LogFileReader {
   record = -1;
   /** Why `next` has returned false. */
   ending: LogFileEnd = 'clean';
-  /** Whether the file then has bytes left, but too few for the record or padding that they begin. */
+  /** Whether the file then has bytes left, but too few for a record or for padding. */
   endsInRecord = false;
 
   readonly #file: ReadableFile;
