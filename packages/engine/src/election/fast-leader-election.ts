@@ -1,7 +1,9 @@
 /**
  * Phase 0 of ZAB: fast leader election (`FastLeaderElection.java`). In each round, a member votes
  * for itself, and then for each better candidate that it hears of (`isBetter`), until a quorum
- * agrees. So the winner has the longest history of a quorum, and with it every committed write.
+ * agrees. So the winner has a quorum's newest history, by epoch and then zxid, and with it every
+ * committed write.
+ *
  * A member that comes later joins the leader that a quorum has already. Votes of and for servers
  * without a vote or a database are ignored. A *reserve* votes, but stands only if it has to.
  *
@@ -61,7 +63,7 @@ export class FastLeaderElection implements TimerListener {
   readonly #settledVotes = new Map<number, Vote>();
   /** Voters whose votes are ignored in this round. */
   readonly #ignored = new Set<number>();
-  /** Doubles with each repeated vote, also beyond the longest wait, so that it shows lateness. */
+  /** The wait before the vote is sent again. The wait doubles without a cap, for `#isLate`. */
   #intervalMs = 0;
   /** Whether this round has been late. A settled member's vote can shorten the interval again. */
   #wasLate = false;
@@ -347,9 +349,9 @@ export class FastLeaderElection implements TimerListener {
 
   #joinIfDecided(votes: ReadonlyMap<number, Vote>, vote: Vote): boolean {
     const { currentEpoch, silentLeader } = this.#candidateState;
-    const isLeft = vote.leader === silentLeader && vote.electionEpoch < this.electionEpoch;
+    const isSilentLeader = vote.leader === silentLeader && vote.electionEpoch < this.electionEpoch;
     // The other followers are about to give up too, and would take turns without electing another.
-    if (isLeft && !this.#wasLate) return false;
+    if (isSilentLeader && !this.#wasLate) return false;
     const supporters = supportersOf(vote, votes, {
       myId: this.#myId,
       view: this.view,
@@ -533,8 +535,8 @@ export class FastLeaderElection implements TimerListener {
   #wouldVoteFor(vote: Vote): boolean {
     // Followers leave a candidate when they hear its vote for another one, except beside ZooKeeper.
     const hasWithdrawn = vote.leader === this.#myId && this.proposal.leader !== this.#myId;
-    const isLeft = hasWithdrawn && !this.#outputs.isMixed?.();
-    if (!isReserveCandidate(this.proposal)) return this.#hasOwnVote() && !isLeft;
+    const isAbandoned = hasWithdrawn && !this.#outputs.isMixed?.();
+    if (!isReserveCandidate(this.proposal)) return this.#hasOwnVote() && !isAbandoned;
     return this.proposal.zxid !== -1 && this.#asReserve(this.proposal, vote, vote.leader) === vote;
   }
 

@@ -13,7 +13,7 @@ export interface Candidate {
   readonly leader: number;
   /** The last zxid in its log; -1 without a database. */
   readonly zxid: number;
-  /** The last epoch that it took part in. */
+  /** The candidate's current epoch: the last one whose history it has stored. */
   readonly peerEpoch: number;
 }
 

@@ -7,7 +7,7 @@
  *  In state  the member                        and becomes  when
  *  settling  makes its log and its tree agree  electing     they agree
  *                                              pausing      as observer, or after failures
- *                                              joining      its leader has to replace its tree
+ *                                              joining      it asks its leader for a snapshot
  *  pausing   waits for a timer                 electing     the time is over
  *  electing  exchanges votes                   joining      a leader is elected or designated
  *                                              electing     an operator accepts a loss
@@ -232,7 +232,7 @@ export class Member extends MemberStatus implements RoleEvents, TimerListener {
     const hasAsked = from.kind === 'joining' && this.learner?.snapshotEpoch !== null;
     const asksForSnapshot = reason.code === 'snapshotNeeded' && !hasAsked;
     this.#becomeSettling(nextLeader);
-    // The replies of this turn may show the tree.
+    // The tree may be wrong, so the unsent replies that were read from it must not leave.
     if (reason.code === 'snapshotNeeded' || reason.code === 'treeDifferent') clients.drop();
     if (from.kind === 'joining') joinTimeout.onAttemptFailed(elapsedMs);
     else {
@@ -244,8 +244,8 @@ export class Member extends MemberStatus implements RoleEvents, TimerListener {
     }
     if (running instanceof Leader) backoff.onLeadershipEnded(reason);
     if (!asksForSnapshot) this.#elector.election.forgetOutcome();
-    // An old link may bring the votes of a candidate that nothing reaches, and that so never backs
-    // off. A new one needs both directions.
+    // The silent leader may still send but not receive, and would then stand for ever. So its
+    // election link is closed: a new one opens only if both directions work.
     const silentLeader = silentLeaderOf(reason);
     if (silentLeader !== null) this.#elector.links.disconnect(silentLeader);
     this.#reason = reason;

@@ -213,7 +213,7 @@ export const slowMutants: readonly Mutant[] = [
       test: 'a fast leader of 7 voters commits although its slow followers join one by one',
     },
     file: 'engine/replication/learner/learner.ts',
-    find: '!isSettled || this.#isObserver',
+    find: '!hasHistory || this.#isObserver',
     replace: 'true',
   },
   {

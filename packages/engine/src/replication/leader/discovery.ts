@@ -52,8 +52,9 @@ export class Discovery {
       }
       this.#ahead.set(sid, { code: 'voterAhead', voter: sid, epoch: currentEpoch, zxid });
     }
-    // A voter that had accepted the epoch before sends -1, and could give it a second leader. One
-    // that is only proposed may always send -1 (`ackEpochOf`).
+    // -1 means that the voter had accepted this epoch before, perhaps from another leader, so the
+    // voter does not count. A server that is no voter in the present configuration may always send
+    // -1 (`ackEpochOf`), so the accepted epoch that it has registered with decides.
     const isProposed = !isVoter(view.current.config, sid);
     const isFirst =
       currentEpoch !== -1 || (isProposed && link.acceptedEpoch < this.agreement.epoch);

@@ -181,6 +181,7 @@ export class Leader implements LearnerMasterRole, TimerListener, RunningEpoch, W
     const [{ trust, applier }, { agreement, betterLeader }] = [this.#context, this.#discovery];
     if (betterLeader !== null) return this.#end(betterLeader);
     if (!agreement.isAccepted) return agreement.askToConfirm();
+    // This member counts for the quorum only once its own accepted epoch is durable.
     if (this.#watch.diskWait.mustWait(agreement.acceptors)) return;
     if (!trust.mayLead) return this.#end({ code: 'historyLost' });
     if (this.#context.applyProposals()) this.#becomeSync();
@@ -232,7 +233,10 @@ export class Leader implements LearnerMasterRole, TimerListener, RunningEpoch, W
     this.broadcast.startServing(link);
   }
 
-  /** An observer counts where the proposed configuration makes it a voter, as in Java. */
+  /**
+   * Ends the phase once a quorum, with this member, has stored the history and the epoch. An
+   * observer counts where the proposed configuration makes it a voter, as in Java.
+   */
   #serveWhenSynced(): void {
     const { view, trust, ensemble, storage } = this.#context;
     const links = this.master.learners.filter(({ stage }) => stage === LearnerStage.synced);
@@ -306,7 +310,8 @@ export class Leader implements LearnerMasterRole, TimerListener, RunningEpoch, W
     if (this.isActive) this.broadcast.offerCommits();
     this.#admission.onTurnEnd();
     if (this.isActive) this.ackTimes.update(this.master.learners, this.epochZxid);
-    // A reconfiguration leaves once its file is written. A failure could end all followers too.
+    // Nothing is sent while the log waits for the file of a reconfiguration: if writing that file
+    // fails here, it could fail on all followers too.
     if (this.#context.storage.log?.isPaused !== true) this.master.flush();
     this.#resignIfReplaced();
   }
@@ -328,8 +333,9 @@ export class Leader implements LearnerMasterRole, TimerListener, RunningEpoch, W
     }
     this.master.onTick(this.isActive);
     const follower = preference.choose(this.master.learners, clock.monotonicMs());
-    if (follower !== null && !this.handOver(follower, { code: 'followerPreferred', follower })) {
-      preference.onHandover(follower, clock.monotonicMs());
+    if (follower !== null) {
+      const refusal = this.handOver(follower, { code: 'followerPreferred', follower });
+      if (refusal === null) preference.onHandover(follower, clock.monotonicMs());
     }
     this.#context.endTurn();
   }

@@ -1,7 +1,7 @@
 /**
  * The leader's end of the connection to one learner (`LearnerHandler.java`). Owns the learner's
- * stage and all that it has said about itself. Requests and acknowledgements are handled by the
- * role (`LearnerHandlerEvents`).
+ * stage and all that it has said about itself. Requests go to the role (`LearnerHandlerEvents`).
+ * An ACK only raises `ackedZxid`, which the leader reads after each batch of packets, to commit.
  */
 
 import {

@@ -109,7 +109,7 @@ export class HistoryTakeover implements TimerListener {
     return typeof stage === 'object' && stage.snapshot.isBeyondBounds(nowMs - stage.sinceMs);
   }
 
-  /** Cancels the takeover. Pending disk operations finish without a callback. */
+  /** Cancels the takeover. A snapshot that is being adopted still enters its epoch. */
   close(): void {
     this.#stage = 'over';
   }

@@ -47,7 +47,7 @@ export class LearnerBroadcast {
   #lastZxid: Zxid = asZxid(0);
   /** The last proposal that was passed to the log. */
   #loggedZxid = 0;
-  /** The first proposal that is acknowledged. */
+  /** Proposals from this zxid on still need an ACK. 0 until the learner serves. */
   #ackFrom: Zxid = asZxid(0);
   /** The leader's last offer, and the last proposal that was committed early. */
   #offeredZxid = 0;
@@ -79,10 +79,7 @@ export class LearnerBroadcast {
     this.#lastZxid = lastZxid;
   }
 
-  /**
-   * Acknowledges all proposals from the oldest uncommitted one on. The ACK of NEWLEADER covered the
-   * earlier ones.
-   */
+  /** Lets the ACKs begin at the oldest uncommitted proposal. The committed ones need none. */
   beginAcknowledging(): void {
     const { recent } = this.#context;
     assert(this.#ackFrom === 0, 'acknowledgements begin once', this.#ackFrom);

@@ -285,7 +285,7 @@ export class Learner
   // Phase 3, broadcast. `learner-broadcast.ts` logs, acknowledges and applies, in the leader's
   // order. A proposal is durable before it is acknowledged, and committed before a client sees it.
 
-  /** Acknowledges the proposals that have arrived since NEWLEADER, and accepts clients. */
+  /** Acknowledges UPTODATE and the durable, uncommitted proposals, and accepts clients. */
   #becomeServing(): void {
     const { clients, epochs, ensemble, durableZxid } = this.#context;
     assert(this.#state === 'synced' && !clients.isServing, 'clients are served from UPTODATE on');
@@ -534,11 +534,11 @@ export class Learner
     if (key) this.#renewal ??= new LeaseRenewal(this.#context, target, key, this.watch);
     const { history } = this.#context.storage;
     // Stores the leader's lists first: a crash may keep its transactions, and lose its epoch.
-    const isSettled = this.#state === 'synced' || this.#state === 'serving';
-    const known = isSettled ? identityOf(claim) : { lists: claim.lists };
-    if (isSettled || history.record !== null) history.updateLater(known);
+    const hasHistory = this.#state === 'synced' || this.#state === 'serving';
+    const known = hasHistory ? identityOf(claim) : { lists: claim.lists };
+    if (hasHistory || history.record !== null) history.updateLater(known);
     // A snapshot does not pass through the log, and an observer may have none.
-    if (!isSettled || this.#isObserver) return this.afterFiles(() => {});
+    if (!hasHistory || this.#isObserver) return this.afterFiles(() => {});
     // Each voter that joins brings a claim. Reading on lets them share a sync, and answers PINGs.
     this.#context.putBeforeLog();
     this.observerMaster?.master.announceHistory();

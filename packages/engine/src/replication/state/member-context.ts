@@ -41,7 +41,7 @@ import { RecentTransactions } from './recent-transactions.ts';
 
 /** State and services that all roles of a member share. Other classes get parts of it (`Needs`). */
 export class MemberContext implements MemberServices {
-  // The state of ZAB. The paper's *history* is the log on disk, whose end `recent` also has.
+  // The state of ZAB. The paper's *history* is the log on disk. `recent` has its end in memory.
   /** The last epoch that this member has accepted, and the last whose whole history it has. */
   readonly epochs: EpochStore;
   /** The last committed transactions, and behind them all proposals. Numbered consecutively. */
@@ -49,7 +49,7 @@ export class MemberContext implements MemberServices {
   /** The tree and the sessions, to which `applier` has applied all up to `lastProcessedZxid`. */
   readonly state: ReplicaState;
   readonly applier: TransactionApplier;
-  /** The log and the snapshots, and `files`: the small ones, such as those of the epochs. */
+  /** The log and the snapshots. `storage.files` writes the small files, such as the epochs. */
   readonly storage: ReplicaStorage;
   /** The zxid up to which the log is durable. */
   durableZxid: Zxid = asZxid(0);

@@ -1,7 +1,7 @@
 /**
- * All packets between a leader and its learners. An observer master is a leader here. The numbers
- * below 100 are the constants of `Leader.java`. The others are not in ZooKeeper, and go only to a
- * member whose claim shows that it understands them.
+ * All packets between a leader and its learners. A follower that serves observers counts as their
+ * leader. The numbers below 100 are the constants of `Leader.java`. The others are not in
+ * ZooKeeper, and go only to a member that has announced that it understands them.
  *
  * ```
  * learner                                leader
@@ -47,7 +47,7 @@ const toLeader = {
   ack: 3,
 
   // forwarded-request.ts
-  /** A write or sync of a client. Zxid: -1. Data: session, xid, opcode, record. Has its ids. */
+  /** A client's write or sync, with its auth ids. Zxid: -1. Data: session, xid, opcode, record. */
   request: 1,
 
   // session-packets.ts
@@ -84,7 +84,7 @@ const toLearner = {
   // broadcast-packets.ts
   /** To followers, and in a history. Zxid and data: a transaction. */
   proposal: 2,
-  /** Zxid: the oldest proposal. No data. */
+  /** Commits one proposal. Zxid: the oldest one that has had no COMMIT yet. No data. */
   commit: 4,
   /** The proposals up to the zxid are committed once this follower has logged them. No data. */
   earlyCommit: 109,
