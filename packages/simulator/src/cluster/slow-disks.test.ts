@@ -271,3 +271,19 @@ test('a file that is removed before it is set aside does not end the member', ()
   cluster.until(() => member.isServing || !member.isUp);
   assert.deepEqual(cluster.ended, []);
 });
+
+test('a follower whose disk is more than commitLogCount behind stays with its leader', () => {
+  const cluster = new ScriptedCluster({ ensemble: () => ({ commitLogCount: 2 }) }).start();
+  const [slow] = cluster.followers;
+  slow.syncMs = 500;
+  const client = cluster.open(cluster.leader);
+  cluster.takeNotices();
+  for (let count = 0; count < 300; count++) {
+    client.send(...create(`/n${count}`));
+    cluster.advance(50);
+  }
+  assert.deepEqual(
+    cluster.notices.filter((line) => line.includes('looking')),
+    [],
+  );
+});

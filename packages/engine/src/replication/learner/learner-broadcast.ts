@@ -7,7 +7,7 @@
  * oldest proposal, or lets too many proposals wait for their commit.
  */
 
-import { assert, asZxid, OpCode, type Zxid } from '@meerkat/protocol';
+import { assert, asZxid, epochOf, makeZxid, OpCode, type Zxid } from '@meerkat/protocol';
 import type { RoleEndReason } from '../../base/role-end-reason.ts';
 import { follows } from '../../storage/log/log-format.ts';
 import { configTextIn, typeIn } from '../../transactions/transaction-bytes.ts';
@@ -121,21 +121,20 @@ export class LearnerBroadcast {
     this.#context.clients.countAge(this.#context.counters.proposalLatency, bytes, start);
   }
 
-  /** Acknowledges the durable proposals: each one to ZooKeeper, and only the last to Meerkat. */
+  /**
+   * Acknowledges the durable proposals: each one to ZooKeeper, and only the last to Meerkat. Their
+   * zxids are counted, because with a slow disk `recent` may have dropped them as long committed.
+   */
   acknowledge(durable: Zxid): void {
-    const { recent, durableZxid } = this.#context;
+    const { durableZxid } = this.#context;
     const { outbox, runsMeerkat } = this.#link;
-    const fromZxid = this.#ackFrom;
     assert(durable <= durableZxid, 'an ACK names a durable proposal', durable, durableZxid);
     assert(!this.isWithoutLog, 'a member without a log acknowledges nothing');
-    for (let number = recent.numberFrom(this.#ackFrom); number < recent.end; number++) {
-      const zxid = recent.zxidOf(number);
-      if (zxid > durable) break;
-      if (!runsMeerkat) writeBarePacket(outbox, PacketType.ack, zxid);
-      this.#ackFrom = asZxid(zxid + 1);
-    }
-    if (!runsMeerkat || this.#ackFrom === fromZxid) return;
-    writeBarePacket(outbox, PacketType.ack, this.#ackFrom - 1);
+    const fromZxid = Math.max(this.#ackFrom, makeZxid(epochOf(durable), 1));
+    if (durable < fromZxid) return;
+    for (let zxid = runsMeerkat ? durable : fromZxid; zxid <= durable; zxid++)
+      writeBarePacket(outbox, PacketType.ack, zxid);
+    this.#ackFrom = asZxid(durable + 1);
   }
 
   /** Applies the oldest proposal, which is committed. Skips one that was committed early. */
