@@ -33,8 +33,8 @@ export const mutants: readonly Mutant[] = [
     fault: 'a follower acknowledges proposals before they are durable',
     detectedBy: { violation: 'an acknowledged transaction is durable' },
     file: 'engine/replication/learner/learner-broadcast.ts',
-    find: 'const fromZxid = Math.max(',
-    replace: 'durable = this.#lastZxid; const fromZxid = Math.max(',
+    find: 'Math.min(durable, this.#lastZxid)',
+    replace: 'this.#lastZxid',
   },
   {
     name: 'fsync-left-out',

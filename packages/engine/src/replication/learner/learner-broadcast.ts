@@ -130,11 +130,12 @@ export class LearnerBroadcast {
     const { outbox, runsMeerkat } = this.#link;
     assert(durable <= durableZxid, 'an ACK names a durable proposal', durable, durableZxid);
     assert(!this.isWithoutLog, 'a member without a log acknowledges nothing');
-    const fromZxid = Math.max(this.#ackFrom, makeZxid(epochOf(durable), 1));
-    if (durable < fromZxid) return;
-    for (let zxid = runsMeerkat ? durable : fromZxid; zxid <= durable; zxid++)
+    const lastZxid = asZxid(Math.min(durable, this.#lastZxid));
+    const fromZxid = Math.max(this.#ackFrom, makeZxid(epochOf(lastZxid), 1));
+    if (lastZxid < fromZxid) return;
+    for (let zxid = runsMeerkat ? lastZxid : fromZxid; zxid <= lastZxid; zxid++)
       writeBarePacket(outbox, PacketType.ack, zxid);
-    this.#ackFrom = asZxid(durable + 1);
+    this.#ackFrom = asZxid(lastZxid + 1);
   }
 
   /** Applies the oldest proposal, which is committed. Skips one that was committed early. */
