@@ -4,6 +4,7 @@ import {
   existsSync,
   mkdirSync,
   readdirSync,
+  readFileSync,
   renameSync,
   rmSync,
   writeFileSync,
@@ -212,6 +213,63 @@ test('accept-loss refuses while the backup has the writes, and the restore that 
   assert.equal(restored.code, 0, restored.stderr);
   server.start();
   assert.ok((await childrenOn(server)).includes('stored'));
+});
+
+test('accept-loss refuses a gap that the backup reaches into, also if the files end later', async (t) => {
+  const store = join(temporaryDirectory('backup'), 'store');
+  const server = new ServerProcess(await freePort(), { config: backupKeys(store) });
+  t.after(() => server.kill());
+  mkdirSync(store);
+  writeFileSync(join(server.dataDirectory, 'initialize'), '');
+  const copies = [];
+  for (const path of ['/first', '/second', '/third']) {
+    server.start();
+    await create(server, path);
+    await writeAndStore(server);
+    await server.stop();
+    copies.push(join(temporaryDirectory('backup'), 'store'));
+    cpSync(store, copies.at(-1) ?? '', { recursive: true });
+  }
+  for (const name of server.dataFiles())
+    if (/^snapshot\.(?!0$)/.test(name)) rmSync(join(version2(server), name));
+  for (const log of logFiles(version2(server)))
+    if (readFileSync(log).includes('/second')) rmSync(log);
+  const acceptWith = (copy = '') => {
+    rmSync(store, { recursive: true });
+    cpSync(copy, store, { recursive: true });
+    return runMeerkat(['accept-loss', server.configPath, '--dry-run']);
+  };
+  assert.match((await acceptWith(copies[1])).stderr, /may have writes.*A restore loses the writes/);
+  assert.match((await acceptWith(copies[0])).stdout, /gives up these transactions/);
+});
+
+test('accept-loss says whether it has changed the decision, and whether the member took it', async (t) => {
+  const { ensemble, one } = await threeMembers(t);
+  for (const path of ['/first', '/second', '/third']) {
+    if (path !== '/first') await ensemble.start();
+    await create(one, path);
+    await ensemble.kill();
+  }
+  const marker = join(one.dataDirectory, 'accept-loss');
+  const loseLog = (): void => rmSync(logFiles(version2(one)).at(-1) ?? '');
+  const isChanged = async (): Promise<unknown> =>
+    JSON.parse((await runMeerkat(['accept-loss', one.configPath, '--json'])).stdout).changed;
+  assert.deepEqual([await isChanged(), await isChanged()], [true, false]);
+  loseLog();
+  assert.equal(await isChanged(), true);
+  assert.equal(JSON.parse(readFileSync(marker, 'utf8')).wasLeaderless, true);
+  rmSync(marker);
+
+  const earlier = one.log.length;
+  one.start();
+  await one.until('it waits', async () => one.log.includes('has no vote until', earlier));
+  await one.pause();
+  const command = runMeerkat(['accept-loss', one.configPath]);
+  await one.until('the decision is pending', async () => existsSync(marker));
+  loseLog();
+  one.resume();
+  const { code, stderr } = await command;
+  assert.deepEqual([code, /has withdrawn the decision/.test(stderr)], [1, true], stderr);
 });
 
 test('a server that has lost its line dataLogDir names it, and serves when it is back', async (t) => {

@@ -109,7 +109,7 @@ export class OfflineDatabase {
     checkDataDirectories(disk, dataDirectoriesOf(config), config.snapshot.datadirAutocreate);
     const facts = observeFiles(disk, config, this.#database, null);
     const doubt = fileFault(facts) ?? memberFault(facts);
-    if (doubt !== null && !facts.hasData) throw doubt;
+    if (doubt?.kind === 'databaseMissing') throw doubt;
     if (facts.recovery instanceof StorageError) throw doubt ?? facts.recovery;
     const chosen = chooseRow(facts);
     const row = chosen.action === 'open' ? chosen.number : null;

@@ -139,7 +139,7 @@ export class Replica implements TimerListener {
 
   /** The files that the next start will read. */
   get neededFiles(): readonly NeededFile[] {
-    return this.#storage.needed.all;
+    return this.#storage.needed.watched;
   }
 
   /** Resets all counters, for `srst`. */

@@ -41,7 +41,10 @@ peerTest(
       /^ok +backup +the store/m,
     );
 
-    await run('systemctl stop meerkat; rm -r /var/lib/meerkat');
+    await run('systemctl stop meerkat; rm /var/lib/meerkat/data/version-2/log.*');
+    assert.match(await attempt('meerkat accept-loss'), /the backup in s3:\S+ reaches 0x/);
+
+    await run('rm -r /var/lib/meerkat');
     assert.match(
       await attempt('meerkat set-up older --restore'),
       /backup.keep: "forever" -> not set/,

@@ -22,6 +22,18 @@ export function findLeader({ replica }: ServerConfig): Promise<string | null> {
   return firstOf(leaders);
 }
 
+/** Whether all other voters refuse their quorum ports. One that does not answer may be leading. */
+export async function isLeaderless({ replica }: ServerConfig): Promise<boolean> {
+  const { ensemble, serverId } = replica;
+  const others = ensemble ? votersOf(ensemble.members).filter((id) => id !== serverId) : [];
+  const dials = others
+    .flatMap((id) => ensemble?.members.members.get(id)?.addresses ?? [])
+    .map(({ host, quorumPort: port }) =>
+      dialPort({ host: hostOr(host, 'localhost'), port }, cliLimits.runningMemberTimeoutMs),
+    );
+  return (await Promise.all(dials)).every((failure) => failure === 'ECONNREFUSED');
+}
+
 /**
  * Returns the other voters that run, also without a leader: they listen on their election ports.
  */

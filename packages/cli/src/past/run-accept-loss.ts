@@ -1,6 +1,7 @@
 import { existsSync, rmSync, statSync, writeFileSync } from 'node:fs';
 import { dirname, resolve } from 'node:path';
 import { setTimeout as sleep } from 'node:timers/promises';
+import { isDeepStrictEqual } from 'node:util';
 import { ArchiveError } from '@meerkat/archive';
 import {
   type AcceptedTree,
@@ -10,8 +11,10 @@ import {
   memberFilesError,
   needsSalvage,
   type ReplicaConfig,
+  readAcceptance,
   readCurrentEpoch,
   readHistoryId,
+  readHistoryRecord,
   StorageError,
   writeAcceptance,
 } from '@meerkat/engine';
@@ -23,9 +26,10 @@ import type { Change } from '../base/change.ts';
 import { commandLine } from '../base/command-line.ts';
 import { printNote } from '../base/run-operation.ts';
 import { memberFileOr } from '../lookup/this-member.ts';
+import { asService } from '../machine/as-service.ts';
 import { readConfigurationInForce } from '../machine/configuration-in-force.ts';
 import { ownerOfMember, readAsMember } from '../machine/member-owner.ts';
-import { findOwnServer } from '../machine/running-members.ts';
+import { findOwnServer, isLeaderless } from '../machine/running-members.ts';
 import { asUser } from '../machine/service-user.ts';
 import { type BackupEnd, readBackupEnd } from './backup/backup-end.ts';
 import { LocalMember } from './backup/local-member.ts';
@@ -36,14 +40,17 @@ const lostRulesNote =
   'Note: lost writes may have removed or confined a user. Afterwards, check meerkat rules, and run meerkat folder update if you have an ensemble folder.';
 
 const laterWritesNote =
-  'The others may get later writes until then, so this counts only once all voters run. If one is gone for good, start this member, and run the command again.';
+  'The others may get later writes until then, so this counts only once all voters run. If this member still asks for the command after its start, run it again.';
 
 /** The time for a running server to take a decision. It looks for one every second. */
 const decisionTimeoutMs = 10_000;
 
 /** The server that a decision is for. */
 interface Target {
+  /** As the operator has named it. */
   readonly file: string;
+  /** The same in full, because the command may change its working directory. */
+  readonly path: string;
   readonly isDirectory: boolean;
   readonly config: ServerConfig;
   /** Null also if the operator gives up its writes. */
@@ -54,6 +61,8 @@ interface Target {
 interface Rehearsal {
   readonly tree: AcceptedTree;
   readonly doubt: StorageError | null;
+  /** The tree is known to have all transactions up to this one. */
+  readonly completeZxid: number;
 }
 
 /**
@@ -69,6 +78,7 @@ export async function runAcceptLoss(
   despiteBackup = false,
 ): Promise<{ effect: string; atNextStart: boolean }> {
   const file = memberFileOr(argument);
+  const path = resolve(file);
   const isDirectory = statSync(file, { throwIfNoEntry: false })?.isDirectory() === true;
   if (isDirectory && existsSync(`${file}/myid`)) {
     throw new Error(
@@ -77,11 +87,14 @@ export async function runAcceptLoss(
   }
   const { config } = isDirectory
     ? readAsMember(file, () => readConfigurationArguments(['0', file], process.env))
-    : readBesideFile(resolve(file));
-  const owner = ownerOfMember(file) ?? ownerOfMember(config.replica.dataDir);
-  // The store is read first: the files of a server that serves are then never behind it.
-  const backup = isDiscard || despiteBackup ? null : await readBackupEnd(config, owner);
-  return asUser(owner, () => decide({ file, isDirectory, config, backup }, isDiscard, change));
+    : readBesideFile(path);
+  const owner = ownerOfMember(path) ?? ownerOfMember(config.replica.dataDir);
+  return asService(path, async () => {
+    // The store is read first: the files of a server that serves are then never behind it.
+    const backup = isDiscard || despiteBackup ? null : await readBackupEnd(config, owner);
+    const target = { file, path, isDirectory, config, backup };
+    return asUser(owner, () => decide(target, isDiscard, change));
+  });
 }
 
 function cannotText(isDiscard: boolean): string {
@@ -93,8 +106,7 @@ async function decide(
   isDiscard: boolean,
   change: Change,
 ): Promise<{ effect: string; atNextStart: boolean }> {
-  const { file, isDirectory, config } = target;
-  const path = resolve(file);
+  const { file, path, isDirectory, config } = target;
   const { replica } = config;
   const isRunning = (await findOwnServer(config)) !== null;
   const beganMs = Date.now();
@@ -114,9 +126,10 @@ async function decide(
     change.print(`Without --dry-run, ${isRunning ? '' : 'at its next start, '}${effect}.`);
     return result;
   }
-  const isNew = !existsSync(marker);
-  if (loss === null) writeFileSync(marker, '');
-  else accept(replica, loss);
+  const isNew =
+    loss === null
+      ? discard(marker)
+      : accept(replica, loss, !isRunning && (await isLeaderless(config)));
   if (!isRunning) {
     if (isNew) change.mark();
     change.print(`At its next start, ${effect}.`);
@@ -131,23 +144,56 @@ async function decide(
     rmSync(marker, { force: true });
     throw refusal;
   }
+  if (loss !== null && isWithdrawn(replica, loss)) {
+    throw new Error(
+      'Cannot accept a loss: the files have changed since this command has read them, so the server has withdrawn the decision. Run the command again.',
+    );
+  }
   change.mark();
   change.print(`Now ${effect}. Follow it with ${doctor}.`);
   return result;
 }
 
-/** Binds the decision to the loss that this command has shown. */
-function accept(replica: ReplicaConfig, { tree, doubt }: Rehearsal): void {
+/** @returns whether that decision was not pending yet */
+function discard(marker: string): boolean {
+  const isNew = !existsSync(marker);
+  writeFileSync(marker, '');
+  return isNew;
+}
+
+/**
+ * Binds the decision to the loss that this command has shown.
+ *
+ * @returns whether that decision was not pending yet
+ */
+function accept(
+  replica: ReplicaConfig,
+  { tree, doubt }: Rehearsal,
+  wasLeaderless: boolean,
+): boolean {
   const disk = new NodeDisk();
   const faults = new Set(
     [memberFilesError(disk, replica), doubt].flatMap((each) => each?.kind ?? []),
   );
-  writeAcceptance(disk, replica.dataDir, { faults: [...faults], ...tree, decidedMs: Date.now() });
+  const shown = { faults: [...faults], ...tree, wasLeaderless, decidedMs: Date.now() };
+  const pending = readAcceptance(disk, replica.dataDir);
+  writeAcceptance(disk, replica.dataDir, shown);
   printNote(lostRulesNote);
+  if (pending === null || typeof pending === 'string') return true;
+  return !isDeepStrictEqual({ ...pending, decidedMs: shown.decidedMs }, shown);
+}
+
+/** The file of a decision is gone also after row 1.4 of the start, but the files stay refused. */
+function isWithdrawn(replica: ReplicaConfig, shown: Rehearsal): boolean {
+  const record = readHistoryRecord(new NodeDisk(), dataDirectoriesOf(replica).snapshots);
+  if (shown.doubt === null || record?.acceptedZxid === shown.tree.lastZxid) return false;
+  // A leader's snapshot may have replaced the files and their record since.
+  const { recovery, doubt } = probeDataFiles(replica, true);
+  return doubt !== null || recovery instanceof StorageError;
 }
 
 /** A restore is then the smaller loss. A store that cannot be read may have the writes. */
-function refuseIfBackupHasMore(target: Target, { tree, doubt }: Rehearsal): void {
+function refuseIfBackupHasMore(target: Target, { tree, doubt, completeZxid }: Rehearsal): void {
   const { file, isDirectory, config, backup } = target;
   if (backup === null) return;
   const { store, keyFile, end } = backup;
@@ -163,17 +209,20 @@ function refuseIfBackupHasMore(target: Target, { tree, doubt }: Rehearsal): void
   // The start of an epoch is no write, and a member that has entered the epoch has all before it.
   const isEntered =
     counterOf(end.zxid) === 0 && epochOf(end.zxid) <= readCurrentEpoch(disk, snapshots);
-  const hasGaps = tree.gaps.length > 0 || doubt?.kind === 'digestMismatch';
-  const isAhead = end.zxid > tree.lastZxid || (end.zxid === tree.lastZxid && hasGaps);
-  if (!isAhead || (isEntered && doubt === null)) return;
+  if (end.zxid <= completeZxid || (isEntered && doubt === null)) return;
   const words = ['restore', isDirectory ? '<zoo.cfg>' : file];
   const restore = storeCommand(words, { at: 'latest', source: store }, keyFile);
   const elsewhere = config.replica.ensemble
-    ? 'If another member has them, run this command there. '
+    ? 'If another member has all writes, run this command there. '
     : '';
+  const lacks = `writes that the tree at ${formatZxid(tree.lastZxid)} lacks`;
+  const content =
+    end.zxid < tree.lastZxid
+      ? `may have ${lacks}. A restore loses the writes after ${formatZxid(end.zxid)} instead`
+      : `has ${lacks}`;
   throw new Error(
-    `Cannot accept a loss: the backup in ${store} reaches ${formatZxid(end.zxid)}, and has writes that the tree at ${formatZxid(tree.lastZxid)} lacks. ` +
-      `${elsewhere}To keep them, stop all servers, and begin a restore with \`${restore}\`. To give them up, ${override}`,
+    `Cannot accept a loss: the backup in ${store} reaches ${formatZxid(end.zxid)}, and ${content}. ` +
+      `${elsewhere}To keep the writes of the backup, stop all servers, and begin a restore with \`${restore}\`. To give them up, ${override}`,
   );
 }
 
@@ -230,7 +279,10 @@ function describeAcceptance(replica: ReplicaConfig, { tree, doubt }: Rehearsal):
 function rehearseAcceptance(replica: ReplicaConfig, isRunning: boolean): Rehearsal {
   const { recovery, doubt } = probeDataFiles(replica, isRunning);
   const fault = recovery instanceof StorageError ? recovery : doubt;
-  if (fault !== null && needsSalvage(fault)) return { tree: probeSalvage(replica), doubt: fault };
+  if (fault !== null && needsSalvage(fault)) {
+    const tree = probeSalvage(replica);
+    return { tree, doubt: fault, completeZxid: tree.gaps[0]?.[0] ?? tree.lastZxid };
+  }
   const refusal = (why: string): Error => new Error(`Cannot accept a loss here: ${why}`);
   if (recovery instanceof MemoryShortError)
     throw refusal(`${recovery.message}. Stop the server, and run this again.`);
@@ -242,5 +294,9 @@ function rehearseAcceptance(replica: ReplicaConfig, isRunning: boolean): Rehears
   if (doubt === null && recovery.lastZxid <= 0 && epoch === 0) {
     throw refusal('this member has no data. Run the command on a voter that has.');
   }
-  return { tree: { lastZxid: recovery.lastZxid, gaps: [] }, doubt };
+  const { lastZxid, snapshot } = recovery;
+  // These faults show a gap, but not its place. The snapshot itself may be the wrong file.
+  const hasHiddenGap = doubt?.kind === 'digestMismatch' || doubt?.kind === 'zxidMissing';
+  const completeZxid = hasHiddenGap ? (snapshot?.zxid ?? 0) - 1 : lastZxid;
+  return { tree: { lastZxid, gaps: [] }, doubt, completeZxid };
 }

@@ -2,6 +2,7 @@ import { asZxid, type Zxid } from '@meerkat/protocol';
 import { type Disk, DiskError } from '../base/ports.ts';
 import {
   type Chain,
+  chainFile,
   logFileName,
   logsBetween,
   type RecoveryReport,
@@ -18,6 +19,11 @@ export interface NeededFile {
   readonly lastOffset: number;
 }
 
+interface Recorder {
+  readonly chain: Chain;
+  readonly isStored: boolean;
+}
+
 /**
  * Knows the files that the next recovery needs, the newest snapshot and the logs of the chain after
  * it, and finds those that another program has taken away. The system reports no error for writes
@@ -29,7 +35,7 @@ export interface NeededFile {
 export class NeededFiles {
   readonly #disk: Disk;
   readonly #logDirectory: string;
-  readonly #recorder: { readonly chain: Chain };
+  readonly #recorder: Recorder;
   #snapshot: { readonly path: string; readonly zxid: Zxid } | null = null;
   /** The recovered logs by their first zxid. Their names may have a suffix. */
   #recoveredPaths = new Map<number, string>();
@@ -37,13 +43,23 @@ export class NeededFiles {
   /** The paths that the last check has missed. */
   #lost: readonly string[] = [];
 
-  constructor(disk: Disk, logDirectory: string, recorder: { readonly chain: Chain }) {
+  constructor(disk: Disk, logDirectory: string, recorder: Recorder) {
     this.#disk = disk;
     this.#logDirectory = logDirectory;
     this.#recorder = recorder;
   }
 
   /** The files to watch. */
+  get watched(): readonly NeededFile[] {
+    return [...this.all, ...this.#chainFile];
+  }
+
+  /** Whether the file of the chain is gone. Unlike the others, it needs no snapshot to return. */
+  get isChainLost(): boolean {
+    return this.#chainFile.some((file) => this.isLost(file));
+  }
+
+  /** The snapshot and the logs. */
   get all(): readonly NeededFile[] {
     const path = this.#snapshot?.path;
     return path === undefined ? this.#logs : [{ path, lastOffset: 0 }, ...this.#logs];
@@ -108,6 +124,11 @@ export class NeededFiles {
       if (!(error instanceof DiskError)) throw error;
       return error.code === 'ENOENT';
     }
+  }
+
+  get #chainFile(): NeededFile[] {
+    const path = `${this.#logDirectory}/${chainFile}`;
+    return this.#recorder.isStored ? [{ path, lastOffset: 0 }] : [];
   }
 
   get #logs(): NeededFile[] {

@@ -1,6 +1,11 @@
 import { assert } from '@meerkat/protocol';
 import { type Disk, type DiskDone, DiskError } from '../base/ports.ts';
-import type { DataDirectories, Epochs, TransactionLog } from '../storage/index.ts';
+import {
+  chainFile,
+  type DataDirectories,
+  type Epochs,
+  type TransactionLog,
+} from '../storage/index.ts';
 import type { NeededFile, NeededFiles } from './needed-files.ts';
 import type { ReplicaSnapshots } from './replica-snapshots.ts';
 import type { StoredHistory } from './stored-history.ts';
@@ -139,7 +144,10 @@ export class Rescue {
    * @returns whether a file is lost, and new ones can be written
    */
   #prepare(): boolean {
-    if (!this.findLoss()) return false;
+    if (!this.findLoss()) {
+      if (this.#replica.needed.isChainLost) this.#rewriteChain();
+      return false;
+    }
     const [disk, { history }] = [this.#disk, this.#replica];
     return this.#attempt(() => {
       for (const [path, device] of this.#devices) {
@@ -155,6 +163,12 @@ export class Rescue {
       // The tree may not have reached the end of the lost logs.
       history.recorder.store();
     });
+  }
+
+  #rewriteChain(): void {
+    const text = `another program has deleted the file ${chainFile} in ${this.#directories.logs}, which the next start needs. The server writes it again`;
+    this.#replica.notice('files lost', text);
+    this.#attempt(() => this.#replica.history.recorder.store());
   }
 
   /**

@@ -17,12 +17,12 @@
  *  2.4  no snapshot and logs lead to the end without a gap         a salvage
  *  2.5  they are a member's, and `historyId` is damaged            the tree
  *  2.6  `dataLogDir` is new, or not the one of the last start      the tree
- *  2.7  they have had a chain, and it is gone                      the tree
- *  2.8  they end before their chain                                the tree
- *  2.9  the open log was padded, and ends within a record          the tree
- *  2.10 a separate `dataLogDir` ends before the snapshot           the tree
- *  2.11 they lack a zxid that `historyId` has recorded             the tree
- *  2.12 the tree differs from the digests in the log               the tree
+ *  2.7  they end before their chain                                the tree
+ *  2.8  the open log was padded, and ends within a record          the tree
+ *  2.9  a separate `dataLogDir` ends before the snapshot           the tree
+ *  2.10 they lack a zxid that `historyId` has recorded             the tree
+ *  2.11 the tree differs from the digests in the log               the tree
+ *  2.12 they have had a chain, and it is gone                      the tree
  *
  *       The files                                                  and the server
  *  3.1  are refused, and a salvage is accepted                     writes it, and looks again
@@ -37,7 +37,7 @@
  * leader has sent its snapshot. A *salvage* is one snapshot of all that can be read. To open files,
  * a server cuts a torn end, syncs them, and records their chain.
  *
- * Rows 2.6 to 2.10 read the chain. `without-chain.ts` has the evidence for files that have none.
+ * Rows 2.6 to 2.9 read the chain. `without-chain.ts` has the evidence for files that have none.
  */
 import { assert, asZxid, counterOf, formatZxid } from '@meerkat/protocol';
 import type { ReplicaConfig } from '../base/replica-config.ts';
@@ -99,7 +99,10 @@ function trustedRow({ digests }: FileFacts, { lastZxid, fresh }: RecoveryReport)
   return digests === null ? '3.6' : '3.5';
 }
 
-/** A crash during rows 3.1 and 3.2 leaves the same tree with fewer faults, which stays covered. */
+/**
+ * A crash during rows 3.1 and 3.2 leaves the same tree with fewer faults, which stays covered. That
+ * can uncover a lost chain, which puts only the end in doubt, and each decision gives that up.
+ */
 function exceedsShownLoss(faults: readonly StorageError[], facts: FileFacts): boolean {
   const { acceptance: shown, tree } = facts;
   if (shown === null || typeof shown === 'string') return false;
@@ -107,7 +110,7 @@ function exceedsShownLoss(faults: readonly StorageError[], facts: FileFacts): bo
   return (
     tree?.lastZxid !== shown.lastZxid ||
     tree.gaps.some((gap) => !shownGaps.has(String(gap))) ||
-    faults.some(({ kind }) => !shown.faults.includes(kind))
+    faults.some(({ kind }) => kind !== 'chainLost' && !shown.faults.includes(kind))
   );
 }
 
@@ -149,17 +152,17 @@ export function fileFault(facts: FileFacts): StorageError | null {
       mixture(facts) ?? recovery.inRow('2.4', remedyOf(config, `${recovery.remedy} ${hotCopy}`))
     );
   }
-  if (recovery.files.length === 0) return null;
+  if (recovery.files.length === 0) return facts.isChainLost ? lostDatabase(facts) : null;
   return (
     mixture(facts) ??
     damagedHistoryId(facts) ??
     movedLogs(facts) ??
-    lostChain(facts) ??
     missingEnd(facts, recovery) ??
     shortenedLog(facts, recovery) ??
     outdatedLogs(facts, recovery) ??
     missingZxid(facts) ??
-    wrongTree(facts, recovery)
+    wrongTree(facts, recovery) ??
+    lostChain(facts)
   );
 }
 
@@ -218,12 +221,6 @@ function movedLogs(facts: FileFacts): StorageError | null {
   return logsMissing('2.6', facts, what);
 }
 
-function lostChain(facts: FileFacts): StorageError | null {
-  if (!facts.isChainLost) return null;
-  const what = `The file ${chainFile} is missing or damaged, so the newest logs may be missing too`;
-  return logsMissing('2.7', facts, what, 'Put that file and any missing logs back.');
-}
-
 /** The replay has compared all before the end with the chain. */
 function missingEnd(facts: FileFacts, report: RecoveryReport): StorageError | null {
   const { chain, lastZxid, replay } = report;
@@ -240,7 +237,7 @@ function missingEnd(facts: FileFacts, report: RecoveryReport): StorageError | nu
   const extent = isShort
     ? `the files end at ${formatZxid(lastZxid)}, but have reached ${end}`
     : `it may have had transactions after ${formatZxid(lastZxid)}`;
-  return logsMissing('2.8', facts, `${what}: ${extent}`, repairOfEnd);
+  return logsMissing('2.7', facts, `${what}: ${extent}`, repairOfEnd);
 }
 
 /** A log that ends with a whole record is no evidence: every server cuts its logs like that. */
@@ -249,7 +246,7 @@ function shortenedLog(facts: FileFacts, { chain, replay }: RecoveryReport): Stor
   if (!chain?.isOpen || !recorded?.isPadded) return null;
   if (read?.firstZxid !== recorded.firstZxid || !read.endsInRecord) return null;
   const what = `The log ${logFileName(asZxid(read.firstZxid))} is cut short: it lacks its padding, and ends within the transaction after ${formatZxid(read.lastZxid)}`;
-  return logsMissing('2.9', facts, what, repairOfEnd);
+  return logsMissing('2.8', facts, what, repairOfEnd);
 }
 
 /**
@@ -263,23 +260,38 @@ function outdatedLogs(facts: FileFacts, report: RecoveryReport): StorageError | 
   const endZxid = Math.max(chainEnd(chain), replay?.logs.at(-1)?.lastZxid ?? 0);
   if (endZxid === 0 || endZxid >= snapshot.zxid || counterOf(snapshot.zxid) === 0) return null;
   const what = `The logs are an older copy: they end at ${formatZxid(endZxid)}, before the snapshot at ${formatZxid(snapshot.zxid)}`;
-  return logsMissing('2.10', facts, what, repairOfEnd);
+  return logsMissing('2.9', facts, what, repairOfEnd);
 }
 
-function missingZxid(facts: FileFacts): StorageError | null {
-  if (facts.missingZxid === null) return null;
-  const what = `The files have had transaction ${formatZxid(facts.missingZxid)}, but it is gone`;
-  return logsMissing('2.11', facts, what);
+function missingZxid({ missingZxid: zxid, directories, config }: FileFacts): StorageError | null {
+  if (zxid === null) return null;
+  return new StorageError(
+    'zxidMissing',
+    { file: directories.logs, row: '2.10' },
+    `The files have had transaction ${formatZxid(zxid)}, but it is gone`,
+    remedyOf(config, repairOfLogs),
+  );
 }
 
 function wrongTree({ digests, config }: FileFacts, report: RecoveryReport): StorageError | null {
   if (digests === null || digests.areWrong) return null;
   return new StorageError(
     'digestMismatch',
-    { file: report.files.at(-1) ?? report.directories.logs, row: '2.12' },
+    { file: report.files.at(-1) ?? report.directories.logs, row: '2.11' },
     `The tree differs from the digests in the log since ${formatZxid(digests.firstZxid)}: ` +
       'transactions before it are missing, or the snapshot is wrong',
     remedyOf(config, 'Put the missing log back, or restore a backup.'),
+  );
+}
+
+/** This row is the last, because it only suspects a loss, and the others name one. */
+function lostChain(facts: FileFacts): StorageError | null {
+  if (!facts.isChainLost) return null;
+  return new StorageError(
+    'chainLost',
+    { file: facts.directories.logs, row: '2.12' },
+    `The file ${chainFile} is missing or damaged, so the newest logs may be missing too`,
+    remedyOf(facts.config, 'Put that file and any missing logs back.'),
   );
 }
 

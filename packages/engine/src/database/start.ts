@@ -140,12 +140,12 @@ export class Start {
     this.hasOtherProgramRun = config.ensemble === null ? report.chain === null : hasOtherLogs;
     const inherited = this.#inherited ?? new Set(history.dataPaths());
     this.#inherited = inherited;
+    // The repair erases the evidence of row 2.8, after which the files would pass for intact.
+    if (fault !== null) this.#recordAcceptance(lastZxid);
     repairFiles(disk, recoveryOptionsOf(config), report, this.#database, inherited);
     if (ofMember !== null) history.notice('standalone', standaloneText);
-    if (fault !== null) {
-      this.#recordAcceptance(lastZxid);
-      this.#reportAcceptance({ lastZxid, gaps: [] }, fault);
-    } else if (facts.digests !== null) this.#dismissDigests(facts.digests);
+    if (fault !== null) this.#reportAcceptance({ lastZxid, gaps: [] }, fault);
+    else if (facts.digests !== null) this.#dismissDigests(facts.digests);
     if (lastZxid < 0) return report;
     history.recorder.begin(recoveredChain(fault === null ? report : { ...report, chain: null }));
     history.recorder.store();

@@ -1,4 +1,4 @@
-import { chainFile, listLogs, listSnapshots } from '@meerkat/engine';
+import { chainFile, listLogs, listSnapshots, readChainFile } from '@meerkat/engine';
 import { formatZxid } from '@meerkat/protocol';
 import { demand, pick, type SeededRandom, type SimulatedDisk } from '@meerkat/world';
 import { durableEnd } from '../checkers/durable-end.ts';
@@ -52,10 +52,16 @@ export class LostFiles {
     });
   }
 
-  /** Notes whether another fault has changed the chain of a member that is about to start. */
+  /**
+   * Notes whether another fault has taken lines from the chain of a member that is about to start.
+   * The start itself notices a chain that it cannot read at all.
+   */
   beforeStart(member: EnsembleMember): void {
     const loss = this.#losses.get(member);
-    if (loss !== undefined && loss.chain !== chainOf(member)) loss.isChainDamaged = true;
+    if (loss === undefined || loss.chain === chainOf(member)) return;
+    const readSmallFile = (path: string): Uint8Array | null =>
+      member.disk.durableContent(path) ?? null;
+    if (readChainFile({ readSmallFile }, member.logDirectory)?.chain) loss.isChainDamaged = true;
   }
 
   /** @throws Violation if a member that has just started trusts incomplete files */

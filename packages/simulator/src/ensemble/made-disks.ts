@@ -1,12 +1,13 @@
 /** Makes the files that a member has after another program or a standalone server has run. */
 import { chainFile, crc32, lossMarkerPath, memberFilesError } from '@meerkat/engine';
 import { assert, ErrorCode, OpCode, openAclUnsafe, utf8 } from '@meerkat/protocol';
-import { textOf } from '@meerkat/world';
+import { ManualClock, textOf } from '@meerkat/world';
 import { EnsembleMember, type EnsembleMemberEvents } from '../members/ensemble-member.ts';
 import { plainGzip } from '../members/plain-gzip.ts';
 import { getChildren, type Operation, readStrings, setAcl } from '../model/operations.ts';
 import { type DataFiles, filesOf, replaceFiles } from './data-files.ts';
 import { ScriptedCluster } from './scripted-cluster.ts';
+import { acceptShownLoss } from './shown-loss.ts';
 
 /** Sends requests in a session of their own. Returns the znodes that steps have written. */
 export function visit(
@@ -29,7 +30,7 @@ export function startAlone(member: EnsembleMember): boolean {
   member.config = { ...member.config, ensemble: null };
   const { disk, config } = member;
   if (memberFilesError(disk, config) !== null)
-    disk.place(lossMarkerPath(config.dataDir, 'accept'), new Uint8Array(0));
+    acceptShownLoss({ clock: new ManualClock(), members: [member] }, member);
   return member.start();
 }
 

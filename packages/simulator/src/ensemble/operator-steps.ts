@@ -2,7 +2,7 @@
  * Takes the steps of an operator at any moment, beside all other faults. The explorer searches the
  * same steps exhaustively, but only among members that have come to rest.
  */
-import { isLossDecided, lossMarkerPath } from '@meerkat/engine';
+import { isLossDecided } from '@meerkat/engine';
 import type { SeededRandom } from '@meerkat/world';
 import { durableEnd } from '../checkers/durable-end.ts';
 import { readEpoch } from '../checkers/leadership-checker.ts';
@@ -14,6 +14,7 @@ import type { EnsembleWorld } from './ensemble-world.ts';
 import { filesAfterRunAlone, makeFirstFiles, rewriteAsRelease030 } from './made-disks.ts';
 import { OtherLists } from './other-lists.ts';
 import type { ReplacedDisks } from './replaced-disks.ts';
+import { acceptShownLoss } from './shown-loss.ts';
 
 export class OperatorSteps {
   /** How often each step was taken, apart from those that `ReplacedDisks` counts. */
@@ -137,15 +138,18 @@ export class OperatorSteps {
     this.#acceptLater(survivor, world.leadership.epochs);
   }
 
-  /** Repeats `accept-loss` until an epoch has a leader: a decision ends with its process. */
+  /**
+   * Repeats `accept-loss` until an epoch has a leader: a decision ends with its process, and one
+   * from before the start waits for all voters.
+   */
   #acceptLater(survivor: EnsembleMember, epochs: number): void {
     const world = this.#world;
     world.after(this.#random.below(4 * world.tickTimeMs), () => {
       if (world.leadership.epochs > epochs) return;
       const { disk, config } = survivor;
-      if (!isLossDecided(disk, config.dataDir, 'accept')) {
+      if (survivor.isUp || !isLossDecided(disk, config.dataDir, 'accept')) {
         world.logEvent(`${survivor.id} is told to accept the loss`);
-        disk.place(lossMarkerPath(config.dataDir, 'accept'), new Uint8Array(0));
+        acceptShownLoss(world, survivor);
       }
       this.#acceptLater(survivor, epochs);
     });

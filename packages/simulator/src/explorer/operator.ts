@@ -1,10 +1,12 @@
 /** Carries out the steps of an operator, on the members and in the ground truth. */
+
 import { planRestore } from '@meerkat/archive';
-import { type LossDecision, lossMarkerPath, readHistoryId } from '@meerkat/engine';
+import { type LossDecision, readHistoryId } from '@meerkat/engine';
 import { assert } from '@meerkat/protocol';
 import { stoppedMember, withClock } from '../backup/restore-operator.ts';
 import { filesOf, replaceFiles } from '../ensemble/data-files.ts';
 import { rewriteAsRelease030, runAlone } from '../ensemble/made-disks.ts';
+import { acceptShownLoss, discardData } from '../ensemble/shown-loss.ts';
 import type { EnsembleMember } from '../members/ensemble-member.ts';
 import { memberLine } from '../members/ensemble-settings.ts';
 import { create, reconfig } from '../model/operations.ts';
@@ -106,17 +108,14 @@ function kill(site: Site, member: EnsembleMember): void {
   machine.isAccepting = false;
 }
 
-function decide(
-  { truth }: Site,
-  { id, disk, config }: EnsembleMember,
-  decision: LossDecision,
-): void {
-  const machine = machineOf(truth, id);
+function decide({ truth, cluster }: Site, member: EnsembleMember, decision: LossDecision): void {
+  const machine = machineOf(truth, member.id);
   const { content } = machine;
   machine.isAccepting = decision === 'accept';
   const givenUp = missingIn(content.writes, truth.promised);
   machine.content = machine.isAccepting ? { ...content, givenUp } : emptyContent;
-  disk.place(lossMarkerPath(config.dataDir, decision), new Uint8Array(0));
+  if (decision === 'accept') acceptShownLoss(cluster, member);
+  else discardData(member);
 }
 
 /** The request may end the role of its server, so the reply is not awaited. */

@@ -108,7 +108,7 @@ export const storageMutants: readonly Mutant[] = [
   {
     name: 'lost-chain-unnoticed',
     fault: 'files that have lost their chain pass for those of ZooKeeper',
-    detectedBy: { script: 'start-table.test.ts', test: 'row 2.7 refuses' },
+    detectedBy: { script: 'start-table.test.ts', test: 'row 2.12 refuses' },
     file: 'engine/database/start-table.ts',
     find: 'if (!facts.isChainLost) return null;',
     replace: 'return null;',
@@ -134,7 +134,15 @@ export const storageMutants: readonly Mutant[] = [
     fault: 'an accept-loss from before the start gives up the later writes of an absent voter',
     detectedBy: { script: 'earlier-decisions.test.ts', test: 'a forgotten accept-loss' },
     file: 'engine/replication/trust/standings.ts',
-    find: 'row?.isPresent && !row.isForeign && ',
-    replace: 'true || ',
+    find: '!row?.isPresent || row.isForeign || epoch > evidence.own.epoch',
+    replace: 'row === undefined',
+  },
+  {
+    name: 'forgotten-decision-ignores-its-epoch',
+    fault: 'an accept-loss from before the start gives up later writes of the same epoch',
+    detectedBy: { script: 'earlier-decisions.test.ts', test: 'while the others serve' },
+    file: 'engine/replication/trust/standings.ts',
+    find: 'return wasLeaderless || ',
+    replace: 'return true || ',
   },
 ];

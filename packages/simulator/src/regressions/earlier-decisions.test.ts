@@ -3,15 +3,9 @@ import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { listLogs } from '@meerkat/engine';
 import { ScriptedCluster } from '../ensemble/scripted-cluster.ts';
+import { acceptShownLoss } from '../ensemble/shown-loss.ts';
 import type { EnsembleMember } from '../members/ensemble-member.ts';
-import {
-  acceptShownLoss,
-  autocreate,
-  served,
-  start,
-  waitText,
-  write,
-} from '../testing/wrong-disks.ts';
+import { autocreate, served, start, waitText, write } from '../testing/wrong-disks.ts';
 
 function stopped(): ScriptedCluster {
   const cluster = new ScriptedCluster({ config: autocreate }).start();
@@ -89,4 +83,32 @@ test('a running member withdraws a decision that its files no longer fit, and ta
   acceptShownLoss(cluster, member);
   cluster.advanceTicks(10);
   assert.deepEqual(served(cluster, '/'), [1, 2, 3]);
+});
+
+test('an accept-loss that is forgotten while the others serve gives up no write of their epoch', () => {
+  const cluster = new ScriptedCluster({ config: autocreate }).start();
+  write(cluster, '/a');
+  const [{ leader }, [first, wiped]] = [cluster, cluster.followers];
+  first.crash('kill');
+  acceptShownLoss(cluster, first);
+  write(cluster, '/later');
+  cluster.crash([leader, wiped], 'kill');
+  wiped.wipe();
+  cluster.markDamaged(leader);
+  leader.disk.remove(`${leader.logDirectory}/chain`);
+  start(cluster, 1, 2, 3);
+  assert.deepEqual(served(cluster, '/'), []);
+  acceptShownLoss(cluster, leader);
+  cluster.advanceTicks(30);
+  assert.deepEqual(served(cluster, '/later'), [1, 2, 3]);
+});
+
+test('accept-loss before a start ends the wait of empty voters that run already', () => {
+  const cluster = stopped();
+  for (const id of [2, 3]) cluster.member(id).wipe();
+  start(cluster, 1, 2);
+  cluster.member(1).crash('kill');
+  acceptShownLoss(cluster, cluster.member(1));
+  start(cluster, 1, 3);
+  assert.deepEqual(served(cluster, '/b'), [1, 2, 3]);
 });

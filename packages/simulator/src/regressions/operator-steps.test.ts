@@ -9,6 +9,7 @@ import { behaveLikeJava } from '../members/java-member.ts';
 import { create } from '../model/operations.ts';
 import { foreignFiles } from '../testing/foreign-disk.ts';
 import {
+  acceptAnyLoss,
   autocreate,
   decide,
   hasBytes,
@@ -182,7 +183,7 @@ test('an accepted loss forks the history also if no voter shows a loss', () => {
   cluster.markDamaged(cluster.member(1));
   cluster.giveUp(copiedZxid + 1);
   replaceFiles(cluster.member(1), copy);
-  decide(cluster, 1, 'accept');
+  acceptAnyLoss(cluster.member(1));
   start(cluster, 1, 3);
   write(cluster, '/after');
   kill(cluster, 1);

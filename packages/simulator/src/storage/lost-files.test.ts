@@ -398,3 +398,18 @@ test('a log that a snapshot has replaced is no gap if it is emptied while the me
   checkTrusted(cluster.start());
   assert.ok(has(cluster, member, '/c'));
 });
+
+for (const voters of [1, 3]) {
+  for (const [when, notice] of Object.entries({ 'it runs': check, 'it stops': stop })) {
+    test(`a server of ${voters} writes a deleted chain again while ${when}, and no snapshot`, () => {
+      const cluster = running({ voters });
+      const member = cluster.member(1);
+      const [path, before] = [`${member.logDirectory}/chain`, snapshots(member)];
+      assert.ok(member.replica?.neededFiles.some((file) => file.path === path));
+      member.disk.remove(path);
+      notice(cluster);
+      assert.deepEqual(snapshots(member), before);
+      assertRestarts(cluster, ['/a', '/b', '/c']);
+    });
+  }
+}

@@ -21,6 +21,7 @@ import { ScriptedCluster, type ScriptedClusterOptions } from '../ensemble/script
 import { type EnsembleMember, ProcessDied } from '../members/ensemble-member.ts';
 import { create, ephemeral } from '../model/operations.ts';
 import {
+  acceptAnyLoss,
   autocreate,
   decide,
   has,
@@ -559,7 +560,7 @@ test('an intact follower gets the salvaged tree of its leader, although their zx
   cluster.markDamaged(cluster.member(3));
   giveUpAllBut(cluster, 'abef');
   removeLogs(cluster.member(3), 1);
-  decide(cluster, 3, 'accept');
+  acceptAnyLoss(cluster.member(3));
   start(cluster, 3, 2);
   assert.equal(cluster.leader.id, 3);
   assertServed(cluster.start(), 'abef');

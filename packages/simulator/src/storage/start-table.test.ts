@@ -8,6 +8,7 @@ import {
   listSnapshots,
   lossMarkerPath,
   noNode,
+  noOwner,
   noRecord,
   OfflineDatabase,
   recordHeadBytes,
@@ -17,9 +18,10 @@ import { utf8 } from '@meerkat/protocol';
 import { SeededRandom } from '@meerkat/world';
 import { filesOf, recordOf, replaceFiles } from '../ensemble/data-files.ts';
 import { ScriptedCluster, type ScriptedClusterOptions } from '../ensemble/scripted-cluster.ts';
+import { acceptShownLoss } from '../ensemble/shown-loss.ts';
 import { type EnsembleMember, ProcessDied } from '../members/ensemble-member.ts';
 import { create } from '../model/operations.ts';
-import { acceptShownLoss, autocreate } from '../testing/wrong-disks.ts';
+import { autocreate, write } from '../testing/wrong-disks.ts';
 
 type Scene = readonly [ScriptedCluster, EnsembleMember];
 
@@ -120,23 +122,16 @@ const refusals: Record<string, Row> = {
     tree: '/a',
   },
   '2.7': {
-    name: 'a log that is lost with the chain',
-    spoil: (member) => {
-      for (const name of ['log.4', 'chain']) member.disk.remove(`${member.logDirectory}/${name}`);
-    },
-    tree: '/ab',
-  },
-  '2.8': {
     name: 'an emptied newest log',
     spoil: (member) => member.disk.truncate(log(member, -1), 0),
     tree: '/ab',
   },
-  '2.9': {
+  '2.8': {
     name: 'a shortened newest log',
     spoil: (member) => member.disk.truncate(log(member, -1), (offsets(member)[1] ?? 0) + 20),
     tree: '/abc',
   },
-  '2.10': {
+  '2.9': {
     name: 'logs that end before the snapshot',
     spoil: ({ disk, snapshotDirectory }) => {
       const newest = listSnapshots(disk, snapshotDirectory).at(-1)?.path ?? '';
@@ -144,7 +139,7 @@ const refusals: Record<string, Row> = {
     },
     tree: '/a',
   },
-  '2.11': {
+  '2.10': {
     name: 'a recorded zxid that is gone',
     options: ofMembers,
     spoil: (member) => {
@@ -154,7 +149,7 @@ const refusals: Record<string, Row> = {
     },
     tree: '/abcd',
   },
-  '2.12': {
+  '2.11': {
     name: 'the later logs of ZooKeeper alone',
     spoil: (member) => {
       const snapshot = { ...member.config.snapshot, trustEmpty: true };
@@ -162,6 +157,13 @@ const refusals: Record<string, Row> = {
       remove(member, /^(log\.1$|snapshot|chain|historyId)/);
     },
     tree: '/bcd',
+  },
+  '2.12': {
+    name: 'a log that is lost with the chain',
+    spoil: (member) => {
+      for (const name of ['log.4', 'chain']) member.disk.remove(`${member.logDirectory}/${name}`);
+    },
+    tree: '/ab',
   },
 };
 
@@ -234,25 +236,30 @@ function spoiled({ options, spoil }: Row): Scene {
   return [cluster, member];
 }
 
+/** Ends a start before a change of a file, or else after it. Returns whether it was the former. */
+function startUntilChange(member: EnsembleMember, count: number, how: 'power' | 'kill'): boolean {
+  let changes = 0;
+  member.diskFault = ({ kind }) => {
+    if (kind !== 'read' && changes++ === count) throw new ProcessDied(member, how);
+    return null;
+  };
+  try {
+    member.start();
+  } catch (error) {
+    assert.ok(error instanceof ProcessDied, String(error));
+  }
+  const hasCrashed = changes > count;
+  member.diskFault = () => null;
+  member.crash(how);
+  return hasCrashed;
+}
+
 /** Ends a start before each of its changes in turn, and then starts the server twice. */
 function assertSurvivesCrashes(prepare: () => Scene, expected: string | undefined): void {
   for (const how of ['power', 'kill'] as const) {
     for (let [count, hasCrashed] = [0, true]; hasCrashed; count++) {
       const scene = prepare();
-      const [, member] = scene;
-      let changes = 0;
-      member.diskFault = ({ kind }) => {
-        if (kind !== 'read' && changes++ === count) throw new ProcessDied(member, how);
-        return null;
-      };
-      try {
-        member.start();
-      } catch (error) {
-        assert.ok(error instanceof ProcessDied, String(error));
-      }
-      hasCrashed = changes > count;
-      member.diskFault = () => null;
-      member.crash(how);
+      hasCrashed = startUntilChange(scene[1], count, how);
       for (const life of [1, 2])
         assert.equal(outcomeOf(scene), expected, `start ${life} after ${how} at change ${count}`);
     }
@@ -283,7 +290,7 @@ for (const [number, row] of Object.entries(starts)) {
 }
 
 const laterLosses: Record<string, readonly [shown: string, row: string, lose: RegExp]> = {
-  'an earlier end': ['2.8', '2.8', /^log\.3$/],
+  'an earlier end': ['2.7', '2.7', /^log\.3$/],
   'a wider gap': ['2.4', '2.4', /^(snapshot\.2|log\.1)$/],
 };
 
@@ -298,6 +305,57 @@ for (const [name, [shown, number, lost]] of Object.entries(laterLosses)) {
     assert.match(outcomeOf(scene), /^\//);
   });
 }
+
+/** Returns a member without its chain. The log of `/c` ends an epoch, so its loss leaves no gap. */
+function withSecondEpoch(): Scene {
+  const [cluster, member] = killed(ofMembers);
+  write(cluster.start(), '/e');
+  cluster.advance(100);
+  cluster.crash(cluster.members, 'kill');
+  cluster.markDamaged(member);
+  cluster.giveUp(1);
+  remove(member, /^chain$/);
+  return [cluster, member];
+}
+
+test('a lost chain hides no other loss, and its accept-loss covers none', () => {
+  const scene = withSecondEpoch();
+  assert.equal(outcomeOf(scene), '2.12');
+  acceptShownLoss(...scene);
+  scene[1].disk.remove(log(scene[1], -2));
+  assert.equal(outcomeOf(scene), '2.10');
+});
+
+test('the accept-loss of a fault beside a lost chain outlasts a crash at any step', () => {
+  assertSurvivesCrashes(() => {
+    const scene = withSecondEpoch();
+    scene[1].disk.remove(log(scene[1], -2));
+    acceptShownLoss(...scene);
+    return scene;
+  }, '/ab');
+});
+
+test('a member never passes for intact after a failure during the repair of a shortened log', () => {
+  for (let [count, hasFailed] = [0, true]; hasFailed; count++) {
+    const scene = spoiled({ ...(refusals['2.8'] ?? assert.fail()), options: ofMembers });
+    const [, member] = scene;
+    acceptShownLoss(...scene);
+    hasFailed = startUntilChange(member, count, 'kill');
+    if (outcomeOf(scene) !== '2.8') assert.equal(recordOf(member)?.owner, noOwner, `at ${count}`);
+  }
+});
+
+test('a server whose last file is an unreadable snapshot.0 begins an empty tree only on request', () => {
+  const scene = killed({ separateLogs: false });
+  const [cluster, member] = scene;
+  remove(member, /^(log|snapshot\.2|chain)/);
+  member.disk.truncate(`${member.snapshotDirectory}/snapshot.0`, 9);
+  cluster.markDamaged(member);
+  cluster.giveUp(1);
+  assert.equal(outcomeOf(scene), '2.2');
+  member.disk.place(`${member.config.dataDir}/initialize`, new Uint8Array(0));
+  assert.equal(outcomeOf(scene), '/');
+});
 
 test('a forgotten accept-loss of a member does not start it as a standalone server', () => {
   const scene = killed(ofMembers);
@@ -342,7 +400,7 @@ test('a padded log is refused wherever it is cut within a record, but not within
     member.disk.truncate(log(member, -1), sizeBytes);
     return outcomeOf(scene);
   };
-  for (let size = start + 1; size < end; size++) assert.equal(cutAt(size), '2.9', `at ${size}`);
+  for (let size = start + 1; size < end; size++) assert.equal(cutAt(size), '2.8', `at ${size}`);
   for (const size of [end, end + recordHeadBytes, 4096]) assert.equal(cutAt(size), '/abcd');
 });
 

@@ -3,16 +3,11 @@ import {
   defaultReplicaConfig,
   type LossDecision,
   lossMarkerPath,
-  memberFilesError,
-  needsSalvage,
-  OfflineDatabase,
   type ReplicaConfig,
-  StorageError,
-  writeAcceptance,
 } from '@meerkat/engine';
 import { assert, ErrorCode } from '@meerkat/protocol';
-import { SeededRandom } from '@meerkat/world';
 import type { ScriptedCluster } from '../ensemble/scripted-cluster.ts';
+import { acceptShownLoss, discardData } from '../ensemble/shown-loss.ts';
 import type { EnsembleMember } from '../members/ensemble-member.ts';
 import { create, exists } from '../model/operations.ts';
 
@@ -49,29 +44,16 @@ export function served(cluster: ScriptedCluster, path: string): number[] {
     .map(({ id }) => id);
 }
 
-/** Leaves the decision of `meerkat accept-loss`, which names the loss of the present files. */
-export function acceptShownLoss(
-  { clock }: ScriptedCluster,
-  { disk, config }: EnsembleMember,
-): void {
-  const database = new OfflineDatabase({ disk, clock, random: new SeededRandom(1) }, config);
-  let [lastZxid, fault]: [number, StorageError | null] = [-1, null];
-  try {
-    ({ lastZxid, doubt: fault } = database.recover());
-  } catch (error) {
-    if (!(error instanceof StorageError)) throw error;
-    fault = error;
-  }
-  const tree = fault && needsSalvage(fault) ? database.salvage() : { lastZxid, gaps: [] };
-  const faults = [memberFilesError(disk, config), fault].flatMap((each) => each?.kind ?? []);
-  writeAcceptance(disk, config.dataDir, { faults, ...tree, decidedMs: clock.wallMs() });
+/** Leaves the decision of an operator, and waits for its effect. */
+export function decide(cluster: ScriptedCluster, id: number, decision: LossDecision): void {
+  if (decision === 'accept') acceptShownLoss(cluster, cluster.member(id));
+  else discardData(cluster.member(id));
+  cluster.advanceTicks(5);
 }
 
-/** Leaves a decision that holds for any loss, and waits for its effect. */
-export function decide(cluster: ScriptedCluster, id: number, decision: LossDecision): void {
-  const { disk, config } = cluster.member(id);
-  disk.place(lossMarkerPath(config.dataDir, decision), new Uint8Array(0));
-  cluster.advanceTicks(5);
+/** Leaves the `accept-loss` of 0.8.0, which holds for any loss, and waits for no absent voter. */
+export function acceptAnyLoss({ disk, config }: EnsembleMember): void {
+  disk.place(lossMarkerPath(config.dataDir, 'accept'), new Uint8Array(0));
 }
 
 /** Returns what a member says that it waits for. */

@@ -127,6 +127,11 @@ export class SimulatedDisk implements Disk {
    */
   endProcess(options: SimulatedDiskOptions = this.#options): SimulatedDisk {
     this.#dead = true;
+    return this.copy(options);
+  }
+
+  /** Returns the disk as another process sees it now, without the faults of this one. */
+  copy(options: SimulatedDiskOptions = this.#options): SimulatedDisk {
     const after = new SimulatedDisk(this.#clock, options);
     for (const directory of this.#directories) after.#directories.add(directory);
     const files = new Map<SimulatedFile, SimulatedFile>();

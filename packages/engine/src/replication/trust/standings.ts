@@ -259,11 +259,18 @@ export function areEnough(standings: Standings, sids: ReadonlySet<number>): bool
   return lists.stored.every((list) => list.containsQuorum(new Set(list.voters.filter(mayJoin))));
 }
 
-/** Whether all voters run, and none has another history or a later epoch than this member (2.3). */
-export function hasNobodyServedSince({ voters, view, evidence }: Standings): boolean {
+/**
+ * Whether all voters run, and none can have writes from after a decision that the election would
+ * pass over (2.3). Such a voter has another history or a later epoch. If an epoch may have gone on
+ * after the decision, it can also have any epoch, and files that may not lead.
+ */
+export function hasNobodyServedSince(standings: Standings, wasLeaderless: boolean): boolean {
+  const { voters, view, own, evidence } = standings;
   return view.voters.every((sid) => {
     const row = voters.get(sid);
-    return row?.isPresent && !row.isForeign && (row.claim?.epoch ?? 0) <= evidence.own.epoch;
+    const epoch = row?.claim?.epoch ?? 0;
+    if (!row?.isPresent || row.isForeign || epoch > evidence.own.epoch) return false;
+    return wasLeaderless || row === own || row.mayLead || epoch === 0;
   });
 }
 

@@ -12,6 +12,7 @@ import {
   isLossDecided,
   readAcceptance,
   removeLossMarkers,
+  type ShownLoss,
 } from '../../storage/index.ts';
 import { claimIn, type HistoryClaim, parseClaimFields } from '../wire/history-claim.ts';
 import { type Claimant, Claims, emptyClaim } from './claims.ts';
@@ -67,8 +68,8 @@ export class Trust {
   readonly #foreignVoters: ForeignVoters;
   readonly #foreignDisk: ForeignDisk;
   #last: Standings | null = null;
-  /** The time of the `accept-loss` that this member has found at its start. */
-  #earlierDecisionMs: number | null = null;
+  /** The `accept-loss` that this member has found at its start. */
+  #earlierDecision: ShownLoss | null = null;
 
   constructor(member: Host) {
     const { ensemble, config, disk } = member;
@@ -88,7 +89,7 @@ export class Trust {
   /** Reads the stored evidence, at the start. */
   load(snapshotDirectory: string): void {
     this.#foreignVoters.load(snapshotDirectory);
-    this.#earlierDecisionMs = this.#decisionMs();
+    this.#earlierDecision = this.#shownLoss();
   }
 
   /**
@@ -379,15 +380,15 @@ export class Trust {
 
   #isDecided(decision: 'accept' | 'discard'): boolean {
     if (!isLossDecided(this.#member.disk, this.#member.config.dataDir, decision)) return false;
-    if (decision === 'discard' || this.#earlierDecisionMs === null) return true;
-    return (
-      this.#decisionMs() !== this.#earlierDecisionMs || hasNobodyServedSince(this.#standings())
-    );
+    const earlier = this.#earlierDecision;
+    if (decision === 'discard' || earlier === null) return true;
+    if (this.#shownLoss()?.decidedMs !== earlier.decidedMs) return true;
+    return hasNobodyServedSince(this.#standings(), earlier.wasLeaderless);
   }
 
-  #decisionMs(): number | null {
+  #shownLoss(): ShownLoss | null {
     const acceptance = readAcceptance(this.#member.disk, this.#member.config.dataDir);
-    return typeof acceptance === 'string' ? null : (acceptance?.decidedMs ?? null);
+    return typeof acceptance === 'string' ? null : acceptance;
   }
 }
 

@@ -49,6 +49,8 @@ export interface ShownLoss {
   readonly gaps: readonly (readonly [after: number, before: number])[];
   /** Tells a repeated command from the one before. */
   readonly decidedMs: number;
+  /** Whether no member led then, so that each later write has a later epoch. */
+  readonly wasLeaderless: boolean;
 }
 
 /**
@@ -58,7 +60,11 @@ export interface ShownLoss {
 export type Acceptance = ShownLoss | 'automatic' | 'any';
 
 /** Writes the file of a decision `accept`. @throws DiskError */
-export function writeAcceptance(disk: Disk, dataDir: string, of: ShownLoss | 'automatic'): void {
+export function writeAcceptance(
+  disk: Pick<Disk, 'replaceSmallFile'>,
+  dataDir: string,
+  of: ShownLoss | 'automatic',
+): void {
   const text = of === 'automatic' ? of : JSON.stringify({ format: sideFormat, ...of });
   disk.replaceSmallFile(lossMarkerPath(dataDir, 'accept'), utf8(`${text}\n`));
 }
@@ -74,11 +80,11 @@ export function readAcceptance(disk: Disk, dataDir: string): Acceptance | null {
   const text = readSideFile(disk, path)?.trim() ?? null;
   if (text === null || text === 'automatic') return text;
   if (text === '') return 'any';
-  const { format, faults, lastZxid, gaps, decidedMs } = parseFields(text) ?? {};
+  const { format, faults, lastZxid, gaps, decidedMs, wasLeaderless } = parseFields(text) ?? {};
   requireKnownFormat(path, format);
   const listIn = <Item>(value: unknown): Item[] => (Array.isArray(value) ? (value as Item[]) : []);
   const numbers = { lastZxid: Number(lastZxid), decidedMs: Number(decidedMs) || 0 };
-  return { faults: listIn(faults), gaps: listIn(gaps), ...numbers };
+  return { faults: listIn(faults), gaps: listIn(gaps), ...numbers, wasLeaderless: !!wasLeaderless };
 }
 
 /** Removes the files of all decisions. */

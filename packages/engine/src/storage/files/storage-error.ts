@@ -16,6 +16,8 @@
  * other |
  * | `digestMismatch` | the recovered tree has another digest than its last transaction |
  * | `logsMissing` | `dataLogDir` is not that of the last start, or the newest logs are gone |
+ * | `zxidMissing` | the files of a member lack a transaction that `historyId` has recorded |
+ * | `chainLost` | the files have had a chain, and none can be read |
  * | `historiesMixed` | the two data directories have different history ids |
  * | `historyIdDamaged` | the files of a member have a `historyId`, but none that can be read |
  * | `filesOfMember` | a standalone server has the files of a member of an ensemble |
@@ -36,6 +38,8 @@ export type StorageErrorKind =
   | 'epochsDisagree'
   | 'digestMismatch'
   | 'logsMissing'
+  | 'zxidMissing'
+  | 'chainLost'
   | 'historiesMixed'
   | 'historyIdDamaged'
   | 'filesOfMember'
@@ -101,6 +105,8 @@ export class StorageError extends Error {
 const acceptances: Partial<Record<StorageErrorKind, 'tree' | 'salvage'>> = {
   digestMismatch: 'tree',
   logsMissing: 'tree',
+  zxidMissing: 'tree',
+  chainLost: 'tree',
   historyIdDamaged: 'tree',
   logGap: 'salvage',
   logHeaderDamaged: 'salvage',

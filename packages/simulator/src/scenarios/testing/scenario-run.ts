@@ -1,8 +1,9 @@
-import { lossMarkerPath, noNode } from '@meerkat/engine';
+import { noNode } from '@meerkat/engine';
 import { ErrorCode } from '@meerkat/protocol';
 import { ScriptedClient, type ScriptedConnection } from '@meerkat/world';
 import { replaceFiles } from '../../ensemble/data-files.ts';
 import { ScriptedCluster } from '../../ensemble/scripted-cluster.ts';
+import { acceptShownLoss, discardData } from '../../ensemble/shown-loss.ts';
 import { type EnsembleMember, quorumPort } from '../../members/ensemble-member.ts';
 import { memberLine } from '../../members/ensemble-settings.ts';
 import { create, exists } from '../../model/operations.ts';
@@ -88,10 +89,10 @@ export class ScenarioRun {
       expect(refusal === null, `the answer ${refusal}`, 'a handover');
     },
     'accept-loss': ([id, option]) => {
-      const { disk, config, lastProcessedZxid } = this.#member(id);
-      const decision = option === '--discard' ? 'discard' : 'accept';
-      if (decision === 'accept') this.#cluster.giveUp(lastProcessedZxid + 1);
-      disk.place(lossMarkerPath(config.dataDir, decision), new Uint8Array(0));
+      const member = this.#member(id);
+      if (option === '--discard') return discardData(member);
+      this.#cluster.giveUp(member.lastProcessedZxid + 1);
+      acceptShownLoss(this.#cluster, member);
     },
     oracle: ([id]) => {
       const { oracle } = this.#cluster.world;
