@@ -54,6 +54,11 @@ export async function decisions(release: Release, folder: string): Promise<Expec
   return { tree };
 }
 
+/** The name of `writeAcceptance` in 0.8.0, which ignores the last argument. */
+interface EngineOf080 {
+  readonly decideAutomatically?: typeof Engine.writeAcceptance;
+}
+
 /**
  * Two of three members. The second has lost its data, and the first has a pending decision of
  * `acceptLossAutomatically`. A server takes its own decision at once, so only a crash leaves it.
@@ -64,9 +69,10 @@ export async function automaticDecision(release: Release, folder: string): Promi
   await ensemble.kill();
   ensemble.members.forEach(keepStored);
   ensemble.member(2).wipe();
-  const { writeAcceptance } = (await release.load('engine/src/index.ts')) as typeof Engine;
+  const engine = (await release.load('engine/src/index.ts')) as typeof Engine & EngineOf080;
   const { NodeDisk } = (await release.load('server/src/index.ts')) as typeof Server;
-  writeAcceptance(new NodeDisk(), ensemble.member(1).dataDirectory, 'automatic');
+  const decide = engine.decideAutomatically ?? engine.writeAcceptance;
+  decide(new NodeDisk(), ensemble.member(1).dataDirectory, 'automatic');
   keepOnly(folder, '1', '2');
   return { tree };
 }

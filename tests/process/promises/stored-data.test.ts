@@ -426,11 +426,15 @@ async function fork(t: TestContext, folder: string, expected: Expected): Promise
   assert.deepEqual([1, 2, 3].map(marksOf), [marks, marks, marks]);
 }
 
-/** Up to 0.8.0, the file `accept-loss` is empty, and needs no third voter. */
+/**
+ * Without its decision, the first member would wait, because no other voter has data. Up to 0.8.0,
+ * the file `accept-loss` is empty, and needs no third voter.
+ */
 async function decisions(t: TestContext, folder: string, expected: Expected): Promise<void> {
   const text = readText(folder, '1/data/accept-loss');
   const { format: _, ...shown } = JSON.parse(text || '{}') as { format?: number };
   assert.deepEqual(readAcceptance(new NodeDisk(), join(folder, '1/data')), text ? shown : 'any');
+  if (text) rmSync(join(folder, '3/data/version-2'), { recursive: true });
   await assertMembersServe(t, folder, text ? [1, 2, 3] : [1, 2], expected);
   assert.ok(existsSync(join(folder, '2/data/version-2.replaced-1')));
 }
