@@ -227,11 +227,11 @@ test('files are extended in the steps of FilePadding.java', () => {
     sizes.push(disk.sizeBytes(`${directory}/log.1`));
   }
   assert.deepEqual(sizes, [8208, 16400, 16400, 16400]);
-  // Longer than a step.
+  // Longer than a step: the extension has room for 16 more of these.
   append(5, 5, 30_000);
   log.flush();
   clock.runToEnd();
-  assert.equal(disk.sizeBytes(`${directory}/log.1`), 16 + 6 * 8192);
+  assert.equal(disk.sizeBytes(`${directory}/log.1`), 16 + 65 * 8192);
   assert.deepEqual(zxidsOf(disk, 'log.1'), [1, 2, 3, 4, 5]);
 });
 

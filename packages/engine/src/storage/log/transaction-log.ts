@@ -62,8 +62,6 @@ export class TransactionLog {
   /** Offset up to which zeros or records were written. */
   #filledBytes = 0;
   #lastGroupBytes = 0;
-  /** The offset of the last group that had to wait for an extension; NaN for a file's first. */
-  #extendedAt = Number.NaN;
   /** Whether the zeros have to be checked, once per group. */
   #isFillDue = false;
 
@@ -291,9 +289,8 @@ export class TransactionLog {
   #extend(file: WritableFile): void {
     const { preAllocBytes, sync } = this.#options;
     const { partStart, partEnd } = this.#leaving;
-    const isRepeated = this.#position - this.#lastGroupBytes === this.#extendedAt;
-    const aheadBytes = isRepeated ? groupsPerExtension * (partEnd - partStart) : 0;
-    this.#extendedAt = this.#position || Number.NaN;
+    const isLong = this.#position > 0 && partEnd - partStart > paddingRoomBytes;
+    const aheadBytes = isLong ? groupsPerExtension * (partEnd - partStart) : 0;
     const steps =
       Math.floor((this.#neededBytes + aheadBytes - fileHeaderBytes) / preAllocBytes) + 1;
     this.#paddedBytes = fileHeaderBytes + steps * preAllocBytes;
@@ -614,7 +611,7 @@ type Step =
 const zeros = new Uint8Array(defaultThresholds.logZerosBytes);
 
 /**
- * If two groups in a row need an extension, the second one makes room for so many more. Each
- * extension takes a sync, so groups that exceed a small `preAllocSize` would take two syncs each.
+ * The extension for a long group makes room for so many more. Each extension takes a sync, so with
+ * a small `preAllocSize`, long groups would otherwise take two syncs each.
  */
 const groupsPerExtension = 16;
