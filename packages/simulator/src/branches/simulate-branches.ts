@@ -14,11 +14,15 @@ const series: readonly [string, number, SimulationOptions][] = [
   ['--harm', 0.5, { kind: 'harm' }],
   ['--crowd', 0.5, { kind: 'crowd' }],
   ['--handshakes', 0.2, { kind: 'handshakes' }],
+  ['--files', 1, { kind: 'files' }],
+  ['--backup', 0.1, { kind: 'backup' }],
+  ['--subtree', 0.1, { kind: 'subtree' }],
+  ['--recipes', 0.3, { kind: 'recipes' }],
 ];
 const recordUrl = new URL('./unexecuted.json', import.meta.url);
 const usage = `npm run simulate:branches [part of a path ...]  lists the engine's code that no seed executes
   --seeds N   seeds 1 to N; with the default of ${recordedSeeds}, fails if a folder has more than its record
-  --record    writes the numbers to packages/simulator/src/branches/unexecuted.json`;
+  --record    writes the numbers to packages/simulator/src/branches/unexecuted.json, if their sum has not risen`;
 
 const { values, positionals } = parseArgs({
   allowPositionals: true,
@@ -52,7 +56,12 @@ async function report(): Promise<void> {
   for (const [folder, { places, lines }] of sums) {
     console.log(`${folder}: ${places} places in ${lines} lines. ${record[folder]?.reason ?? ''}`);
   }
+  const total = totalLines(sums.map(([, sum]) => sum));
+  const recorded = totalLines(Object.values(record));
+  console.log(`All folders: ${total} lines, and ${recorded} in the record.`);
   if (values.record) {
+    if (total > recorded)
+      return fail('Cannot record: the sum may only fall. Extend the simulation, or delete code.');
     const rows = sums.map(([folder, { lines }]) => [
       folder,
       { reason: '', ...record[folder], lines },
@@ -64,7 +73,7 @@ async function report(): Promise<void> {
     if (lines <= linesMax) continue;
     fail(
       `No seed executes ${lines} lines in ${folder}, expected at most ${linesMax}. Extend the ` +
-        'simulation, or run this with --record and give the reason in unexecuted.json.',
+        'simulation. If the sum of all folders has not risen, --record accepts the new numbers.',
     );
   }
 }
@@ -81,6 +90,10 @@ async function runSeeds(): Promise<void> {
       }
     }
   }
+}
+
+function totalLines(folders: readonly { readonly lines: number }[]): number {
+  return folders.reduce((sum, { lines }) => sum + lines, 0);
 }
 
 function fail(message: string): void {
