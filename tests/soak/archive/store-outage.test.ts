@@ -22,11 +22,15 @@ async function backedUpServer(t: TestContext) {
 
 /** Writes, waits until the spool is in use, and returns the zxid. */
 async function writeAndSpool(server: ServerProcess, problem: RegExp): Promise<number> {
-  const zk = await connect(server.connectString, { sessionTimeoutMs: 60_000 });
-  const zxid = await createZnodes(zk, 3);
-  await zk.close();
+  const write = async (): Promise<number> => {
+    await using zk = await connect(server.connectString, { sessionTimeoutMs: 60_000 });
+    return await createZnodes(zk, 3);
+  };
+  let zxid = await write();
   const spooling = async () => {
     const status = readStatus(server.dataDirectory);
+    // A round that has begun before the outage may still store these writes.
+    if ((status?.storedZxid ?? 0) >= zxid) zxid = await write();
     return status !== null && status.spoolBytes > 0 && status;
   };
   const status = await until('the archiver spools', spooling, { deadlineMs: 120_000 });
