@@ -132,6 +132,10 @@ async function closeSession(journey: Journey): Promise<void> {
 async function damageAllLogs(journey: Journey): Promise<void> {
   for (const name of ['before', 'unreadable', 'after'])
     await journey.run(operator, `meerkat shell create /${name}`);
+  const show = 'sleep 1; meerkat history show /after --at latest --source /mnt/backup/zk';
+  await until('the store has these writes', async () => {
+    return (await journey.machines.try(operator, show, journey.exported)).code === 0;
+  });
   for (const id of ids) {
     await journey.run(
       id,
@@ -142,7 +146,9 @@ async function damageAllLogs(journey: Journey): Promise<void> {
       printf X | dd of="$log" bs=1 seek="$at" conv=notrunc`,
     );
   }
-  assert.match(await journey.follow(1, 'Start from incomplete files'), /gives up/);
+  const heading = 'Start from incomplete files';
+  await assert.rejects(journey.follow(1, heading), /the backup in \S+ reaches 0x.*meerkat restore/);
+  assert.match(await journey.follow(1, heading, 1), /gives up/);
   for (const id of ids) await journey.run(id, 'systemctl start meerkat');
   await journey.untilHealthy(ids);
   await journey.run(operator, 'meerkat shell stat /before && ! meerkat shell stat /unreadable');
