@@ -371,7 +371,7 @@ const memory = {
   intervalMs: 2000,
   /** Interval in which a busy server, or the loader of a second tree, measures itself, ms. */
   busyIntervalMs: 20,
-  /** Garbage of a thread that streams: the undo of a million znodes stays below 300 MB. */
+  /** Garbage of a thread that streams: the undo of a million znodes stays near 300 MB. */
   streamGarbageBytesMax: 46_137_344,
   /** The fraction of the limit up to which sessions, watches and a second tree may grow. */
   usableShare: 0.9375,

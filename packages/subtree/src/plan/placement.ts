@@ -80,8 +80,10 @@ export class Placement {
 
   add(znode: PlacedZnode): void {
     const { path, description } = znode;
-    const opened = () => ({ ...description, acl: openAclUnsafe, readers: undefined });
-    this.#znodes.push(this.#options.ignoreAcls ? { ...znode, description: opened() } : znode);
+    if (this.#options.ignoreAcls) {
+      const opened = { ...description, acl: openAclUnsafe, readers: undefined };
+      this.#znodes.push({ ...znode, description: opened });
+    } else this.#znodes.push(znode);
     this.#bytes += memoryOf(path, description.data);
   }
 
