@@ -16,8 +16,12 @@ test('the report names the source lines of code that a seed does not execute, an
     ([, line]) => source.split('\n')[Number(line) - 1]?.trim() ?? '',
   );
   assert.ok(
-    reported.some((line) => line.startsWith('overwriteStat(')),
-    'only restores call it',
+    reported.some((line) => line.startsWith('compactMemory(')),
+    'no simulated member is short of memory',
+  );
+  assert.ok(
+    !reported.some((line) => line.startsWith('overwriteStat(')),
+    'the restores in the series of backups call it',
   );
   assert.ok(!reported.some((line) => line.startsWith('createNode(')));
   // A class without instances is listed by its members, on every version of Node.js.
