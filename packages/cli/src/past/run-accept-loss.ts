@@ -47,9 +47,9 @@ const decisionTimeoutMs = 10_000;
 
 /** The server that a decision is for. */
 interface Target {
-  /** As the operator has named it. */
+  /** The configuration file or data directory, as the operator has named it. */
   readonly file: string;
-  /** The same in full, because the command may change its working directory. */
+  /** The absolute path of `file`, because the command may change its working directory. */
   readonly path: string;
   readonly isDirectory: boolean;
   readonly config: ServerConfig;

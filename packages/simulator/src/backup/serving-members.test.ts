@@ -34,7 +34,7 @@ async function backedUp(id: string | null) {
   return { ...backup, original, allBounds };
 }
 
-/** That backup after a restore, whose member has not started yet. */
+/** Like `backedUp`, followed by a restore. The restored member has not started yet. */
 async function restoredBackup(id: string | null = 'old', replacesRunning = false) {
   const backup = await backedUp(id);
   const origin = {

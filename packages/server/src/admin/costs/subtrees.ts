@@ -4,9 +4,9 @@ import { adminLimits } from '../base/limits.ts';
 
 /** The paths that a request counts for. */
 interface CountedPaths {
-  /** That of the first name in its path, and that of the second one if more names follow. */
+  /** The subtrees above the znode, two levels deep at most: `/a` and `/a/b` for `/a/b/c`. */
   readonly subtrees: readonly string[];
-  /** Its own path, if that is below the first level. */
+  /** The path of the request, if the znode is below the first level. */
   readonly znode?: string;
 }
 
