@@ -4,7 +4,7 @@ import { adminLimits } from '../base/limits.ts';
 
 /** The paths that a request counts for. */
 interface CountedPaths {
-  /** The subtrees above the znode, two levels deep at most: `/a` and `/a/b` for `/a/b/c`. */
+  /** `/a` for the znodes `/a` and `/a/b`; `/a` and `/a/b` for each znode below `/a/b`. */
   readonly subtrees: readonly string[];
   /** The path of the request, if the znode is below the first level. */
   readonly znode?: string;
