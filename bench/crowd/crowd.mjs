@@ -21,7 +21,8 @@ export const crowdScenarios = { crowd, 'crowd-idle': crowdIdle, 'crowd-rules': c
 
 /** @type {Configuration['timeoutsMs']} */
 export const usualTimeoutsMs = [10_000, 18_000];
-export const usualCores = 0.25;
+/** The least that a member is supported with. */
+export const usualCores = 0.5;
 const largestTlsCrowd = 20_000;
 const candidates = systems.filter(({ hasSessions }) => hasSessions);
 /** For files, other members, lock holders, and the uneven spread of the sessions that move. */

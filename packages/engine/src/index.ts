@@ -14,6 +14,7 @@ export * from './base/access-config.ts';
 export { Budget } from './base/budget.ts';
 export { adler32, crc32 } from './base/checksums.ts';
 export * from './base/ensemble-config.ts';
+export { FairQueue } from './base/fair-queue.ts';
 export { LateTimer } from './base/late-timer.ts';
 export { foundingText, type LeaderWait, type VoterContact } from './base/leader-wait.ts';
 export * from './base/limits.ts';
@@ -28,6 +29,7 @@ export { LatencySummary, Summary, stepStartMs } from './base/summary.ts';
 export { Tally } from './base/tally.ts';
 export * from './base/thresholds.ts';
 export type { WaitingTime } from './base/waiting-time.ts';
+export { AdmissionQueue, type WaitingClient } from './connections/admission-queue.ts';
 export {
   type ClientConnection,
   ConnectionPhase,

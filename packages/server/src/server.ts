@@ -12,7 +12,6 @@ import { httpPorts } from './admin/http-ports.ts';
 import { LastEvents } from './admin/sampling/last-events.ts';
 import type { AuditLog } from './audit/audit-log.ts';
 import { hasUsersOfInit } from './base/init-certificates.ts';
-import { serverLimits } from './base/limits.ts';
 import { Turn } from './base/turn.ts';
 import { CertificateBlocks } from './certificate-blocks.ts';
 import type { ServerConfig } from './configuration/settings/server-config.ts';
@@ -72,6 +71,7 @@ import { loadedCertificates } from './security/tls/tls-endpoint.ts';
 import { SyncWatch } from './sync-watch.ts';
 import { createPlacement } from './threads/placement/create-placement.ts';
 import type { Placement } from './threads/placement/placement.ts';
+import { coreShareReader } from './threads/placement/processor-times.ts';
 import { ClientTls } from './threads/tls/client-tls.ts';
 import { tlsMetrics } from './threads/tls/tls-metrics.ts';
 import { logAdminStarted, logElected, logStarted } from './zookeeper-lines.ts';
@@ -386,7 +386,7 @@ export class Server implements RunningServer {
       turn: this.#turn,
       events: {
         onClientOpened: (id, info) => {
-          if (info.secure) this.#listener.tlsArrivals.onSuccess();
+          if (info.secure) this.#listener.admission.tls.onSuccess();
           this.replica.onClientOpened(id, info);
         },
         onClientBytes: (id, bytes, start, end) => {
@@ -401,10 +401,8 @@ export class Server implements RunningServer {
       },
       refuses: (connection, isHandshake) => this.#blocks.refuses(connection, isHandshake),
       isCongested: () => this.#tls?.threads.isCongested === true || this.#placement.isCongested,
-      hasTlsBacklog: () =>
-        this.#listener.tlsArrivals.size + (this.#tls?.handshakeCount ?? 0) >=
-        serverLimits.tlsArrivals.perThread.most,
-      takeRequestUnits: () => this.#listener.tlsArrivals.takeRequestUnits(),
+      isAdmissionBehind: () => this.#listener.admission.isBehind,
+      takeRequestUnits: () => this.#listener.admission.tls.takeRequestUnits(),
       handshakeTimeoutMs: this.#config.listener.handshakeTimeoutMs,
       onClosed: (connection) => this.#listener.onClosed(connection),
       onHandshakeTimeout: (connection) => this.#listener.onHandshakeTimeout(connection),
@@ -461,16 +459,19 @@ export class Server implements RunningServer {
   }
 
   #createWordContext(): WordContext {
+    const readCores = coreShareReader();
     return {
       view: this.#view,
       config: this.#config,
       portOf: (kind) => this.#listener.portOf(kind),
       featureMetrics: () => [
         ...this.#placement.metrics(this.#tls?.threads ?? null),
-        ...tlsMetrics(this.#tls, this.#security.tlsEndpoints, this.#listener.tlsArrivals.size),
+        ...tlsMetrics(this.#tls, this.#security.tlsEndpoints, this.#listener.admission.tls.size),
         ...(this.#security.clientSasl?.metrics ?? []),
         ...(this.#audit?.metrics() ?? []),
         ...memberMetrics(this.#config, this.#peers, this.#security.members),
+        ['meerkat_cores', readCores()],
+        ['meerkat_tls_connections', this.#network.secureCount],
         ['meerkat_start_time_seconds', this.#startTimeMs / 1000],
         ...this.#backup.figures(),
         ...this.#memoryWatch.figures(),

@@ -76,6 +76,8 @@ const own = [
   'zk_meerkat_io_thread_failures',
   'zk_meerkat_io_thread_connections',
   'zk_meerkat_io_thread_moves',
+  'zk_meerkat_cores',
+  'zk_meerkat_tls_connections',
   'zk_meerkat_sync_overdue_seconds',
   'zk_meerkat_start_time_seconds',
   'zk_meerkat_memory_used_bytes',

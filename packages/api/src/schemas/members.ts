@@ -162,6 +162,12 @@ export const ClusterMember = Type.Object({
   hasUnusableFiles: Type.Optional(
     Type.Boolean({ description: 'True if its TLS files are damaged, missing or not valid yet' }),
   ),
+  excessLoad: Type.Optional(
+    Type.Object(
+      { cores: Type.Number(), tlsClients: Type.Integer() },
+      { description: 'The cores that it may use, if they are too few for the supported load' },
+    ),
+  ),
   droppedAuditEvents: Type.Optional(
     Type.Integer({
       description: 'Missing in its audit log since its start. The level ignores that',

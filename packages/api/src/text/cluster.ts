@@ -14,6 +14,7 @@ import { backupAlarm } from './backup.ts';
 import { certificateAlarm, certificateFindings } from './certificates.ts';
 import { type HealthFinding, worstLevel } from './findings.ts';
 import type { Language } from './language.ts';
+import { loadAlarm, loadFindings } from './load.ts';
 import {
   behindText,
   isServing,
@@ -107,6 +108,7 @@ export function summaryText(
   const alarms = [
     backup && backup.level !== 'ok' ? backupAlarm(backup, language) : null,
     nearLimitsText(cluster, language),
+    loadAlarm(cluster.members, language),
   ];
   const refusals = [
     ...(cluster.quotas ?? []).map((quota) => refusalText(quota, language)),
@@ -181,6 +183,7 @@ function limitFindings(cluster: Assessed, language: Language): HealthFinding[] {
       ...(each.kind === 'data' && { remedy: dataRemedy(each, language) }),
     })),
     ...memory.map((each) => ({ level: each.level, text: memoryText(each, language) })),
+    ...loadFindings(cluster.members, language),
   ];
 }
 

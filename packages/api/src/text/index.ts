@@ -6,6 +6,7 @@ export * from './clients.ts';
 export * from './cluster.ts';
 export * from './findings.ts';
 export type { Language } from './language.ts';
+export { neededCores } from './load.ts';
 export * from './locks.ts';
 export * from './members.ts';
 export * from './quantities.ts';

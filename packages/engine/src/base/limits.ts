@@ -568,26 +568,6 @@ export const restoredWatchLimits = {
   nextListMs: 500,
 } as const;
 
-/** The grace for clients that wait for their handshakes (`ReturningCrowd`). All times are in ms. */
-export const crowdLimits = {
-  /** The time from the accept to the connect request from which a client has waited. */
-  waitedMsMin: 500,
-  /** For how long each such client that resumes a session counts. */
-  countedMs: 500,
-  /** The sum of these times from which they are a crowd, and its limit. */
-  crowdMsMin: 2000,
-  crowdMsMax: 4000,
-  /** The gap after which a crowd is a new one. Its waves are a third of a timeout apart. */
-  gapMsMax: 15_000,
-  /**
-   * kazoo's pauses outlast a timeout after a crowd of `afterMs`, and grow with the rest. Java's
-   * client is back within `lateMsMin` after the crowd.
-   */
-  pause: { afterMs: 30_000, growth: 2, msMax: 60_000, lateMsMin: 5000 },
-  /** The longest time that a silent session lives beyond its timeout. */
-  graceMsMax: 300_000,
-} as const;
-
 /** Limits for a change between public and secret session passwords. */
 export const passwordLimits = {
   /** Connections that a member closes per second. Each costs a handshake, up to 3 ms with TLS. */
@@ -623,14 +603,4 @@ export const auditLimits = {
   largeInputBytes: 16_384,
   /** Estimated size of a line without its path and its identities, bytes. */
   lineBytes: 160,
-} as const;
-
-/** The requests that need no `RequestRation`. */
-export const rationLimits = {
-  /** The frames with which a client returns: handshake, sign-in, watches, and a few requests. */
-  firstFrames: 8,
-  /** The part of its timeout that a client waits without any answer. It leaves at two thirds. */
-  silentShare: 0.5,
-  /** The interval of the search for such clients, ms. */
-  searchMs: 200,
 } as const;

@@ -53,6 +53,8 @@ export interface Network {
    * them. More would delay the short replies of other connections. Default: false.
    */
   readonly isCongested?: boolean;
+  /** Whether new connections wait in an `AdmissionQueue` that is behind. Default: false. */
+  readonly isAdmissionBehind?: boolean;
   /**
    * Returns the cost units that handshakes have earned for requests since the last call. Default:
    * infinite, which means that no crowd waits for handshakes. See `RequestRation`.

@@ -39,8 +39,6 @@ export class ClientConnection {
   session: Session | null = null;
   /** The negotiated timeout, before the session exists. */
   sessionTimeoutMs = 0;
-  /** See `OpenedClient.waitedMs`. */
-  admissionMs = 0;
   /** Its first frame, while that is held or the leader is asked about its session; else null. */
   connectRequest: Uint8Array | null = null;
   /** Whether the client's ConnectRequest has the read-only field. The response then has it, too. */
@@ -186,8 +184,6 @@ export interface OpenedClient {
   readonly secure: boolean;
   /** The identities that the TLS handshake has proved. Default: none. */
   readonly identities?: readonly Id[];
-  /** The time since the connection was accepted, with its TLS handshake, ms. Default: 0. */
-  readonly waitedMs?: number;
 }
 
 /** Statistics of a connection, for `cons` and `stat`. */

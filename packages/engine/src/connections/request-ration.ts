@@ -1,8 +1,8 @@
 import type { Thresholds } from '../base/thresholds.ts';
 
 /**
- * The work that requests may cause while a crowd waits for its TLS handshakes, in the cost units of
- * `operations.ts`. Otherwise it is infinite.
+ * The work that requests may cause while the `AdmissionQueue` of TLS clients is behind, in the cost
+ * units of `operations.ts`. Otherwise it is infinite.
  *
  * The network grants it for each handshake (`Network.takeRequestUnits`). A share of the time would
  * not do: most work for a reply is in another thread, and a throttled process cannot measure it.

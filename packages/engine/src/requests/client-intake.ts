@@ -128,6 +128,11 @@ export class ClientIntake implements ReplySink, DispatchHost, OpeningHost, Reply
     return this.isServing && this.#isReadOnly;
   }
 
+  /** See `OpeningHost`. */
+  get isAdmissionBehind(): boolean {
+    return this.#host.network.isAdmissionBehind === true;
+  }
+
   /** Sets the route of writes, once the log is open. */
   usePipeline(pipeline: WriteRoute): void {
     this.#isReadOnly = pipeline.isReadOnly;
@@ -206,11 +211,10 @@ export class ClientIntake implements ReplySink, DispatchHost, OpeningHost, Reply
   }
 
   onOpened(id: ConnectionId, client: OpenedClient): void {
-    const { address, port, secure, identities = [], waitedMs = 0 } = client;
+    const { address, port, secure, identities = [] } = client;
     const openedMs = this.#host.clock.monotonicMs();
     this.ruleEnforcement.refresh(this.#host.clock.wallMs());
     const connection = this.connections.add({ id, address, port, secure, openedMs });
-    connection.admissionMs = Math.round(waitedMs);
     this.requiredIdentity.add(connection);
     if (this.#state.audit?.isBlocking === true) {
       return this.refuse(connection, 'audit-overflow', 'the audit log does not keep up');

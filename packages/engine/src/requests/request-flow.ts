@@ -4,6 +4,7 @@ import { Backlog } from '../connections/backlog.ts';
 import { Backpressure } from '../connections/backpressure.ts';
 import { type ClientConnection, ConnectionPhase } from '../connections/client-connection.ts';
 import { ClientRequest, frameLengthBytes } from '../connections/client-request.ts';
+import { reasonToWait } from '../connections/reason-to-wait.ts';
 import { UnfinishedFrames } from '../connections/unfinished-frames.ts';
 import type { ReplicaState } from '../transactions/replica-state.ts';
 import { badLengthText } from './bad-length.ts';
@@ -58,8 +59,8 @@ export class RequestFlow implements FrameReceiver {
   }
 
   /**
-   * Runs frames until the quota or the turn is used up, but at least one. Returns the offset of the
-   * bytes that must wait.
+   * Runs frames until the connection has a `reasonToWait`, but at least one. Returns the offset of
+   * the bytes that must wait.
    */
   run(connection: ClientConnection, bytes: Uint8Array, start: number, end: number): number {
     this.#host.fairService.holdLargeWriter(connection);
@@ -145,9 +146,8 @@ export class RequestFlow implements FrameReceiver {
         this.#host.fairService.holdFlooder(connection, 0);
       }
     }
-    const { phase, isOverQuota } = connection;
-    if (phase === ConnectionPhase.closed || isOverQuota || connection.isHandshakeHeld) return false;
-    return !this.#host.turn.isSpent;
+    const isClosed = connection.phase === ConnectionPhase.closed;
+    return !isClosed && reasonToWait(connection, this.#host) === null;
   }
 
   /**

@@ -53,6 +53,8 @@ export interface OpeningHost {
   readonly ruleEnforcement: RuleEnforcement;
   readonly isServing: boolean;
   readonly isReadOnly: boolean;
+  /** See `Network`. */
+  readonly isAdmissionBehind: boolean;
   /** Whether another session may be created or renewed now. */
   admitSession(isRenewal: boolean): boolean;
   /** Closes the local connection of a session, if there is one. */
@@ -147,9 +149,9 @@ export class SessionOpening {
       );
     }
     if (outcome.kind !== 'new') this.#host.counters.connectionRevalidations++;
-    if (outcome.kind === 'renewed') this.#countReturn(connection, outcome.session);
+    if (outcome.kind === 'renewed') this.#countReturn(outcome.session);
     if (outcome.kind === 'asked') {
-      this.#countReturn(connection, this.#state.sessions.get(outcome.idHi, outcome.idLo));
+      this.#countReturn(this.#state.sessions.get(outcome.idHi, outcome.idLo));
       connection.connectRequest = new Uint8Array(frame);
     }
     if (outcome.kind === 'new') this.#createSession(connection);
@@ -181,11 +183,9 @@ export class SessionOpening {
   }
 
   /** @param session the one whose password the client has shown */
-  #countReturn({ admissionMs }: ClientConnection, session: Session | undefined): void {
-    if (session?.closing !== false) return;
-    const { crowd } = this.#state.sessions;
-    crowd.onWaited(admissionMs, this.#host.clock.nowMs);
-    crowd.onReturned(session, this.#host.clock.nowMs);
+  #countReturn(session: Session | undefined): void {
+    if (session?.closing === false && this.#host.isAdmissionBehind)
+      this.#state.sessions.crowd.seenMs = this.#host.clock.nowMs;
   }
 
   #answerExpired(connection: ClientConnection): void {

@@ -17,14 +17,14 @@
  *   room for their replies (`UnsentReplies`).
  * - The requests of a client that floods the server wait for their quota (`FairService`).
  *
- * While a crowd waits for its TLS handshakes, requests get only a `RequestRation`. The first
+ * While the `AdmissionQueue` is behind, requests get only a `RequestRation`. The first
  * short ones of a connection need none: they sign in and set watches, which is part of the
  * admission. Nor does a client that is about to leave for lack of an answer. The C client does not
  * ping while it waits, and Java's does not while it sends.
  */
-import { rationLimits } from '../base/limits.ts';
 import { isPing } from '../connections/backlog.ts';
 import { type ClientConnection, ConnectionPhase } from '../connections/client-connection.ts';
+import { forbidsAll, outlastsTurn, reasonToWait } from '../connections/reason-to-wait.ts';
 import type { DispatchHost } from './dispatch-host.ts';
 import type { RequestFlow } from './request-flow.ts';
 import type { WaitingRequests } from './waiting-requests.ts';
@@ -49,8 +49,9 @@ export class TurnOrder {
     turn.check(clock.nowMs);
     const isBehind = hasBacklog(connection);
     let at = start;
-    if (!isBehind && !this.#isHeld(connection)) {
-      if (this.#hasTurn(connection) || isUrgent(connection, bytes, start, end))
+    const reason = reasonToWait(connection, this.#host);
+    if (!isBehind && !forbidsAll(reason)) {
+      if ((reason === null && this.#isNext(connection)) || isUrgent(connection, bytes, start, end))
         at = this.#flow.run(connection, bytes, start, end);
     }
     if (at === end) return;
@@ -118,9 +119,9 @@ export class TurnOrder {
     }
   }
 
-  #hasTurn(connection: ClientConnection): boolean {
-    const { turn, queues } = this.#host;
-    if (turn.isSpent) return false;
+  /** Whether a connection that may run would overtake no other. */
+  #isNext(connection: ClientConnection): boolean {
+    const { queues } = this.#host;
     return queues.readyRation.isLimited ? isNew(connection) : queues.ready.size === 0;
   }
 
@@ -141,11 +142,11 @@ export class TurnOrder {
     const { queues, clock } = this.#host;
     const nowMs = clock.monotonicMs();
     if (nowMs < this.#searchMs) return;
-    this.#searchMs = nowMs + rationLimits.searchMs;
+    this.#searchMs = nowMs + searchMs;
     for (const connection of queues.rationed()) {
       const { stats, openedMs, sessionTimeoutMs } = connection;
       const silentMs = nowMs - Math.max(stats.lastResponseMs, openedMs);
-      if (silentMs >= sessionTimeoutMs * rationLimits.silentShare) queues.exempt.add(connection);
+      if (silentMs >= sessionTimeoutMs * silentShare) queues.exempt.add(connection);
     }
   }
 
@@ -213,21 +214,24 @@ export class TurnOrder {
     return connection.isStalled && !this.#host.queues.hasLong(connection);
   }
 
-  /** Whether a connection waits for its quota or for a leader. */
   #isHeld(connection: ClientConnection): boolean {
-    if (connection.isOverQuota) return true;
-    const isOpen = connection.phase === ConnectionPhase.open;
-    return isOpen ? this.#host.isHolding : connection.isHandshakeHeld;
+    return forbidsAll(reasonToWait(connection, this.#host));
   }
 
-  /** Whether it waits for these, or for its client to read. */
   #isBlocked(connection: ClientConnection): boolean {
-    return this.#isHeld(connection) || this.#host.unsent.isBlocking(connection);
+    return outlastsTurn(reasonToWait(connection, this.#host));
   }
 }
 
+/** The frames with which a client returns: handshake, sign-in, watches, and a few requests. */
+const firstFrames = 8;
+/** The part of its timeout that a client waits for a ration. It leaves at two thirds. */
+const silentShare = 0.5;
+/** The interval of the search for such clients: well within the rest of a timeout of 4 s. */
+const searchMs = 200;
+
 function isNew({ stats }: ClientConnection): boolean {
-  return stats.received < rationLimits.firstFrames;
+  return stats.received < firstFrames;
 }
 
 function hasBacklog({ backlog }: ClientConnection): boolean {

@@ -1,8 +1,7 @@
 /**
  * Requests that cannot be answered yet (`CommitProcessor.java`, `NIOServerCnxn.enableRecv`). They
- * wait for an earlier write of the same connection, for the round of a linearizable read, until the
- * client has read earlier answers, because the connection has used up its quota, or for
- * another turn (`TurnOrder`).
+ * wait for an earlier write of the same connection, for the round of a linearizable read, or
+ * because their connection has a `reasonToWait`.
  *
  * Decides when they continue. `deferred-requests.ts` stores those of one connection.
  */
@@ -11,8 +10,7 @@ import { assert, ErrorCode } from '@meerkat/protocol';
 import type { Limits } from '../base/limits.ts';
 import { type ClientConnection, ConnectionPhase } from '../connections/client-connection.ts';
 import { ClientRequest } from '../connections/client-request.ts';
-import type { TurnBudget } from '../connections/turn-budget.ts';
-import type { UnsentReplies } from '../connections/unsent-replies.ts';
+import { reasonToWait, type WaitState } from '../connections/reason-to-wait.ts';
 import type { WaitingConnections } from '../connections/waiting-connections.ts';
 import { ReadRounds } from './read-rounds.ts';
 import type { ReplyWriter } from './reply-writer.ts';
@@ -41,10 +39,8 @@ export interface WaitingHost {
 }
 
 /** The parts of `ClientIntake` that decide whether a request has to wait for another turn. */
-interface TurnState {
-  readonly turn: TurnBudget;
+interface TurnState extends WaitState {
   readonly queues: WaitingConnections;
-  readonly unsent: UnsentReplies;
 }
 
 export class WaitingRequests {
@@ -175,14 +171,14 @@ export class WaitingRequests {
 
   #drainUpTo(connection: ClientConnection, sequence: number): void {
     const { deferred } = connection;
-    const { turn, unsent } = this.#intake;
     this.#draining = connection;
     const round = this.rounds.confirmed;
     while (deferred !== null && connection.deferredCount > 0 && deferred.isReady(sequence, round)) {
       if (connection.awaitsSasl) break;
-      const isAnswered = unsent.mustReadFirst(connection);
+      const isAnswered = this.#intake.unsent.mustReadFirst(connection);
       if (connection.pendingWrites === 0 && !connection.hasLeft) {
-        if (isAnswered || connection.isOverQuota || turn.isSpent) return this.stall(connection);
+        if (isAnswered || reasonToWait(connection, this.#intake) !== null)
+          return this.stall(connection);
         if (!deferred.peek(this.#isFirstReady)) return this.stallLong(connection);
       }
       if (isAnswered) {

@@ -1,4 +1,3 @@
-import { crowdLimits } from '../base/limits.ts';
 import { defaultThresholds, type Thresholds } from '../base/thresholds.ts';
 import type { Session, SessionReporter } from './session.ts';
 import type { SessionTable } from './session-table.ts';
@@ -71,8 +70,7 @@ export class SessionExpirer {
   /** Returns until when the client of a silent session may be waiting in a crowd. */
   #graceEndMs({ heardMs, connectionTimeoutMs }: Session): number {
     const silentSinceMs = Number.isNaN(heardMs) ? this.#startMs : heardMs;
-    const latestMs = silentSinceMs + crowdLimits.graceMsMax;
-    return Math.min(this.#sessions.crowd.untilMs, latestMs) + connectionTimeoutMs;
+    return this.#sessions.crowd.graceEndMs(silentSinceMs) + connectionTimeoutMs;
   }
 }
 

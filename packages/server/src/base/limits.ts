@@ -21,53 +21,11 @@ export interface ServerLimits {
   readonly listenBacklog: number;
   /** Bytes that a client may send before its TLS handshake starts: a record and a little more. */
   readonly tlsHelloBytesMax: number;
-  /** Number of TLS handshakes that wait or are in progress; further clients are disconnected. */
-  readonly tlsQueueLengthMax: number;
-  /** Time for TLS handshakes in one turn of the engine's thread, ms. */
-  readonly tlsHandshakeBatchMs: number;
-  /** The fraction of the time for TLS handshakes while there are requests in every turn. */
-  readonly tlsHandshakeShare: number;
-  /** See `FreshFirstQueue`. */
-  readonly tlsLate: {
-    /** The wait after which a TLS handshake is late, ms. */
-    readonly afterMs: number;
-    /** Number of starts for each start of the oldest one. */
-    readonly startsPerLate: number;
-    /** The length up to which the oldest one gets the other starts instead. */
-    readonly shortQueueMax: number;
-    /** A longer queue is short too, if as many handshakes have started within this time, ms. */
-    readonly shortQueueMs: number;
-  };
-  /** See `TlsArrivals`. */
-  readonly tlsArrivals: {
-    /**
-     * Number of handshakes that may wait for their start in an I/O thread, or on the way to it.
-     * Within the bounds, it follows the starts in this period and the one before.
-     */
-    readonly perThread: {
-      readonly least: number;
-      readonly most: number;
-      readonly periodMs: number;
-    };
-    /** Interval at which the others look for room, and after which one passes anyway, ms. */
-    readonly checkMs: number;
-    readonly pauseMsMax: number;
-    /** The wait from which handshakes come before requests, ms. */
-    readonly behindMs: number;
-    /** Cost units of short requests, and as many of long ones, for each handshake in a crowd. */
-    readonly requestUnitsPerStart: number;
-    /** Handshakes come first while one of so many succeeds, and for so many failures in a row. */
-    readonly startsPerSuccess: number;
-    readonly failuresMax: number;
-    /** Number of waiting clients from which V8 optimizes no code until all have passed. */
-    readonly crowdMin: number;
-  };
-  /** Steps of started TLS handshakes after which a new one starts, even if more steps wait. */
-  readonly tlsStepsPerStartMax: number;
-  /** Time for TLS handshakes in one turn after which all of them take a break, ms. */
-  readonly tlsLongTurnMs: number;
-  /** Length of that break, ms. */
-  readonly tlsBreakMs: number;
+  /**
+   * A thread has room while fewer new sockets wait for their first step. So many keep it busy until
+   * `Admission` looks again, and take a member with half a core a twentieth of a second.
+   */
+  readonly tlsUnstartedMax: number;
   /** A handshake looks for bytes again after this share of its wait so far. */
   readonly tlsPoll: { readonly share: number; readonly intervalMsMax: number };
   /** Bytes of a failed TLS handshake that cause no debt: a hello and an ordinary chain. */
@@ -86,13 +44,6 @@ export interface ServerLimits {
   readonly tlsPauseFactor: number;
   /** Length of that pause, ms. */
   readonly tlsPauseMsMax: number;
-  /**
-   * Time for TLS handshakes in one turn of an I/O thread, ms. Its clients wait that long, but both
-   * threads need less time for a batch of connections than for each alone.
-   */
-  readonly ioHandshakeBatchMs: number;
-  /** Number of handshakes that start in such a turn. Each has two long steps. */
-  readonly ioHandshakeStartsMax: number;
   /** Number of cores from which `ioThreads=auto` gives each TLS connection to an I/O thread. */
   readonly ioTlsCoresMin: number;
   /**
@@ -124,19 +75,11 @@ export interface ServerLimits {
   readonly ioBacklogBytesMax: number;
   /** Size above which a reply counts for that, bytes. A crowd always has short ones waiting. */
   readonly ioLongRecordBytes: number;
-  /** See `ReplyPace`. */
-  readonly ioReplyPace: {
-    /** The length of a slow pass, and the time after it in which the thread sets the pace, ms. */
-    readonly slowPassMs: number;
-    readonly durationMs: number;
-    /** Size of the long replies in a pass above which further ones wait, bytes. */
-    readonly passBytesMax: number;
-  };
-  /** Time per turn of the engine's thread for the records of one I/O thread, ms. */
+  /** Time per turn of the engine's thread for the records of an I/O thread, or handshakes, ms. */
   readonly ioSliceMs: number;
   /** Number of records that a thread reads in a slice, however long that takes. */
   readonly ioSliceRecordsMin: number;
-  /** Time per turn of an I/O thread for the replies to its clients, ms. */
+  /** Time per turn of an I/O thread for the replies to its clients, and for handshakes, ms. */
   readonly ioReplySliceMs: number;
   /**
    * The nice value of I/O threads for TLS, relative to that of the engine's thread. A higher one
@@ -244,23 +187,6 @@ export interface ServerLimits {
   readonly warningIntervalMs: number;
   /** The time after which a silent KDC is reported, and for which a problem is kept, ms. */
   readonly ticketProblems: { readonly patienceMs: number; readonly memoryMs: number };
-  /** New connections of clients (`ArrivalQueue`). */
-  readonly arrivals: {
-    /** Time in a turn for taking them from the kernel, whose queue knows no urgency, ms. */
-    readonly acceptMs: number;
-    /** A turn may take so many in this longer time, because a throttled process is paused. */
-    readonly throttled: { readonly count: number; readonly ms: number };
-    /** Time in a turn for admitting them, ms. */
-    readonly admitMs: number;
-    /** Number that wait; beyond it, the first one is admitted at once. */
-    readonly waitingMax: number;
-    /** Bytes that are read while one waits, to see whether its client has left. A hello fits. */
-    readonly readBytesMax: number;
-    /** Time for which each turn looks for the first bytes of one, ms. */
-    readonly silentMsMax: number;
-    /** The session timeouts that order them: the default bounds, and one for the unknown, ms. */
-    readonly timeoutsMs: { readonly least: number; readonly usual: number; readonly most: number };
-  };
   /** The sessions from which V8 has its usual inlining budget, and the interval of that check. */
   readonly crowd: { readonly sessionsMin: number; readonly checkMs: number };
   /** Time for `stat` to tell the size of the blocks of a file system, ms. */
@@ -399,23 +325,7 @@ export const serverLimits: ServerLimits = {
   descriptorShareMax: 1 / 8,
   listenBacklog: 4096,
   tlsHelloBytesMax: 17 * 1024,
-  tlsQueueLengthMax: 10_000,
-  tlsHandshakeBatchMs: 2,
-  tlsHandshakeShare: 0.5,
-  tlsLate: { afterMs: 500, startsPerLate: 4, shortQueueMax: 128, shortQueueMs: 2000 },
-  tlsArrivals: {
-    perThread: { least: 2, most: 8, periodMs: 100 },
-    checkMs: 5,
-    pauseMsMax: 200,
-    behindMs: 200,
-    requestUnitsPerStart: 48,
-    startsPerSuccess: 4,
-    failuresMax: 64,
-    crowdMin: 64,
-  },
-  tlsStepsPerStartMax: 4,
-  tlsLongTurnMs: 30,
-  tlsBreakMs: 10,
+  tlsUnstartedMax: 8,
   tlsPoll: { share: 0.25, intervalMsMax: 100 },
   tlsFreeBytes: 4096,
   tlsDebtPerKilobyteMs: 200,
@@ -425,8 +335,6 @@ export const serverLimits: ServerLimits = {
   tlsSlowStepMs: 5,
   tlsPauseFactor: 9,
   tlsPauseMsMax: 2000,
-  ioHandshakeBatchMs: 10,
-  ioHandshakeStartsMax: 4,
   ioTlsCoresMin: 3,
   tlsQuiet: { unfinishedMax: 2, sinceStormMs: 10_000, sinceFailureMs: 600_000 },
   ioTlsThreadsMax: 4,
@@ -441,7 +349,6 @@ export const serverLimits: ServerLimits = {
   ioRecordBytesMin: 128,
   ioBacklogBytesMax: 512 * 1024,
   ioLongRecordBytes: 8192,
-  ioReplyPace: { slowPassMs: 50, durationMs: 1000, passBytesMax: 32 * 1024 },
   ioSliceMs: 1,
   ioSliceRecordsMin: 256,
   ioReplySliceMs: 10,
@@ -494,15 +401,6 @@ export const serverLimits: ServerLimits = {
   listenRetryMs: 5000,
   warningIntervalMs: 60_000,
   ticketProblems: { patienceMs: 2000, memoryMs: 120_000 },
-  arrivals: {
-    acceptMs: 50,
-    throttled: { count: 256, ms: 500 },
-    admitMs: 10,
-    waitingMax: 8192,
-    readBytesMax: 4096,
-    silentMsMax: 500,
-    timeoutsMs: { least: 4000, usual: 10_000, most: 40_000 },
-  },
   crowd: { sessionsMin: 1000, checkMs: 1000 },
   blockSizeTimeoutMs: 1000,
   wordSliceMs: 2,

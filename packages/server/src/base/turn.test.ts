@@ -1,8 +1,7 @@
 import assert from 'node:assert/strict';
 import { type TestContext, test } from 'node:test';
 import { setImmediate as nextPoll } from 'node:timers/promises';
-import { serverLimits } from './limits.ts';
-import { Turn } from './turn.ts';
+import { acceptMs, Turn } from './turn.ts';
 
 function start() {
   const calls: string[] = [];
@@ -40,15 +39,11 @@ async function acceptFlood(t: TestContext, acceptsPerMs: number) {
 }
 
 test('a flood of connections does not keep a turn from ending', async (t) => {
-  assert.equal(await acceptFlood(t, 20), 20 * serverLimits.arrivals.acceptMs + 1);
-});
-
-test('the pauses of a throttled process do not leave connections in the kernel', async (t) => {
-  assert.equal(await acceptFlood(t, 1), serverLimits.arrivals.throttled.count);
+  assert.equal(await acceptFlood(t, 20), 20 * acceptMs + 1);
 });
 
 test('slow polls end the accepts of a turn in time for the other members', async (t) => {
-  assert.equal(await acceptFlood(t, 0.1), serverLimits.arrivals.throttled.ms / 10 + 1);
+  assert.equal(await acceptFlood(t, 0.1), acceptMs / 10 + 1);
 });
 
 test('each turn admits connections before its end, until none is left', async () => {

@@ -1,12 +1,10 @@
-import { serverLimits } from './limits.ts';
-
 /**
  * Ends each turn of the event loop, after the input of all sockets: the replica answers in batches,
  * and then runs the requests that have waited (`engine/requests/turn-order.ts`).
  *
  * New connections come before both. libuv accepts only one for each poll of the sockets, so a turn
  * that has accepted one polls again. The other clients wait for their replies, which keeps these
- * polls short. Then it admits some of them (`ArrivalQueue`). A member without a leader takes
+ * polls short. Then it admits some of them (`Admission`). A member without a leader takes
  * only one in each turn, because each step of its election waits for a turn. At its start it
  * accepts all: they have gathered during the load, and a full queue in the kernel drops attempts.
  */
@@ -19,9 +17,8 @@ export class Turn {
   #hasAccepted = false;
   #hasServed = false;
   #admit: ((durationMs: number) => boolean) | null = null;
-  /** The time of the first accept in this turn, and their number. */
-  #acceptStartMs = 0;
-  #acceptCount = 0;
+  /** The time of the first accept in this turn; null before it. */
+  #acceptStartMs: number | null = null;
   /** Number of turns in which the replica had work. */
   count = 0;
 
@@ -67,11 +64,9 @@ export class Turn {
   }
 
   #hasTimeToAccept(): boolean {
-    const { acceptMs, throttled } = serverLimits.arrivals;
     const nowMs = performance.now();
-    if (++this.#acceptCount === 1) this.#acceptStartMs = nowMs;
-    const limitMs = this.#acceptCount < throttled.count ? throttled.ms : acceptMs;
-    const hasTime = nowMs - this.#acceptStartMs < limitMs;
+    this.#acceptStartMs ??= nowMs;
+    const hasTime = nowMs - this.#acceptStartMs < acceptMs;
     return hasTime && (this.#isServing() || !this.#hasServed);
   }
 
@@ -79,8 +74,8 @@ export class Turn {
     this.#hasServed ||= this.#isServing();
     const pollsAgain = this.#hasAccepted && this.#hasTimeToAccept();
     this.#hasAccepted = false;
-    const admitMs = this.#isServing() ? serverLimits.arrivals.admitMs : 0;
-    if (!pollsAgain && this.#admit?.(admitMs) === false) this.#admit = null;
+    const durationMs = this.#isServing() ? admitMs : 0;
+    if (!pollsAgain && this.#admit?.(durationMs) === false) this.#admit = null;
     this.#isScheduled = false;
     if (pollsAgain || this.#admit !== null) this.#schedule();
     if (pollsAgain) return;
@@ -88,9 +83,18 @@ export class Turn {
     const runWaiting = this.#runWaiting;
     this.#hasInput = false;
     this.#runWaiting = null;
-    this.#acceptCount = 0;
+    this.#acceptStartMs = null;
     if (hasInput || runWaiting !== null) this.count += 1;
     if (hasInput) this.#onTurnEnd();
     runWaiting?.();
   };
 }
+
+/**
+ * Time in a turn for taking connections from the kernel, where no client can be told from one that
+ * has left, ms. The other clients wait meanwhile, so it is far below any timeout.
+ */
+export const acceptMs = 50;
+
+/** Time in a turn for admitting connections, ms: five times that for requests. */
+export const admitMs = 10;

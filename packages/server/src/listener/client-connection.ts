@@ -31,10 +31,6 @@ export class ClientConnection {
   readonly port: number;
   /** The port that has accepted the connection. */
   readonly portKind: PortKind;
-  /** When the port has accepted it, monotonic ms; undefined for a stream within this process. */
-  readonly acceptedMs: number | undefined;
-  /** The time from then until it was opened, ms. */
-  readonly queuedMs: number;
   phase: Phase = Phase.firstBytes;
   /** Number of bytes until the phase ends. */
   missingBytes = 4;
@@ -52,17 +48,12 @@ export class ClientConnection {
     this.stream = stream;
     this.address = peer.address;
     this.port = peer.port;
-    this.acceptedMs = peer.acceptedMs;
-    this.queuedMs = peer.queuedMs ?? 0;
     this.portKind = peer.portKind;
   }
 }
 
 /** The origin of a connection. */
-export type ClientPeer = Pick<ClientConnection, 'address' | 'port' | 'portKind'> & {
-  readonly acceptedMs?: number | undefined;
-  readonly queuedMs?: number;
-};
+export type ClientPeer = Pick<ClientConnection, 'address' | 'port' | 'portKind'>;
 
 /** Receives the events of the streams of all connections. */
 export interface ConnectionEvents {

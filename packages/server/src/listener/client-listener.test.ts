@@ -13,6 +13,7 @@ import { Turn } from '../base/turn.ts';
 import { emptyDraft } from '../configuration/settings/draft.ts';
 import type { ClientPortConfig } from '../configuration/settings/server-config.ts';
 import { silentLog } from '../logging/log.ts';
+import { roomCheckMs } from './admission.ts';
 import { ClientListener, type TlsLayer } from './client-listener.ts';
 import { type ClientEvents, type ClientInfo, NodeNetwork } from './node-network.ts';
 import { SocketStream } from './socket-stream.ts';
@@ -25,13 +26,10 @@ const wordWithArgument = Buffer.from('stmk').readInt32BE(0);
 /** Records the events for a replica as text. */
 class Recorder implements ClientEvents {
   readonly events: string[] = [];
-  /** Of the last client. */
-  waitedMs = -1;
   #wake: () => void = () => {};
   onBytes: (connection: number, text: string) => void = () => {};
 
   onClientOpened(connection: number, info: ClientInfo): void {
-    this.waitedMs = info.waitedMs;
     this.#note(`opened ${connection} ${info.address}`);
   }
 
@@ -408,21 +406,10 @@ async function freePort(): Promise<number> {
   return port;
 }
 
-test('the time before a client sends its request does not count as a wait for the server', async (t) => {
-  const { recorder, network, clock, client } = await setUp(t);
-  const socket = await client();
-  while (network.connections.size === 0) await new Promise((resolve) => setImmediate(resolve));
-  clock.advance(700);
-  socket.write(handshake(8));
-  await recorder.until('opened 1 127.0.0.1');
-  assert.equal(recorder.waitedMs, 0);
-});
-
 /** A secure port whose threads have no room until the test gives it. It adds no TLS. */
 async function setUpFullThreads(t: TestContext, maxClientCnxns: number) {
   const accept = (socket: Socket): SocketStream => new SocketStream(socket);
   const tls = {
-    started: Promise.resolve(),
     isDropping: false,
     hasRoom: false,
     descriptors: 0,
@@ -432,23 +419,23 @@ async function setUpFullThreads(t: TestContext, maxClientCnxns: number) {
   return { tls, ...(await setUp(t, { secure, maxClientCnxns }, undefined, tls)) };
 }
 
-test('the replica learns how long a TLS client has waited for a thread', async (t) => {
-  const { tls, recorder, listener, clock, client } = await setUpFullThreads(t, 0);
+test('a TLS client that waits for a thread reaches the replica when there is room', async (t) => {
+  const { tls, recorder, network, listener, clock, client } = await setUpFullThreads(t, 0);
   const socket = await client();
-  while (listener.tlsArrivals.size === 0) await nextPoll();
-  clock.advance(10 * serverLimits.tlsArrivals.checkMs);
+  while (clock.pendingCount === 0) await nextPoll();
+  clock.advance(10 * roomCheckMs);
+  assert.deepEqual([listener.admission.size, network.connections.size], [1, 0]);
   tls.hasRoom = true;
-  clock.advance(serverLimits.tlsArrivals.checkMs);
+  clock.advance(roomCheckMs);
   socket.write(handshake(8));
   await recorder.until('opened 1 127.0.0.1');
-  assert.equal(recorder.waitedMs, 11 * serverLimits.tlsArrivals.checkMs);
 });
 
 test('an address with maxClientCnxns waiting TLS clients does not overtake them', async (t) => {
   const { network, listener, client } = await setUpFullThreads(t, 2);
   await Promise.all([client(), client()]);
   await once((await client()).resume(), 'close');
-  const { tlsArrivals, counters } = listener;
-  assert.deepEqual([tlsArrivals.size, network.connections.size], [2, 0]);
+  const { admission, counters } = listener;
+  assert.deepEqual([admission.size, network.connections.size], [2, 0]);
   assert.equal(counters.addressLimitReached, 1);
 });

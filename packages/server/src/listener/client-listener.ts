@@ -2,7 +2,6 @@ import type { Socket } from 'node:net';
 import type { Clock } from '@meerkat/engine';
 import { assert } from '@meerkat/protocol';
 import { type ClientStream, tlsFirstByte } from '../base/client-stream.ts';
-import { serverLimits } from '../base/limits.ts';
 import { plainAddress } from '../base/socket-addresses.ts';
 import type {
   ListeningAddress,
@@ -13,8 +12,7 @@ import type { Log } from '../logging/log.ts';
 import { logRefusal } from '../logging/security-events.ts';
 import type { Arrival } from '../runtime/accept-sockets.ts';
 import { Fallbacks } from '../runtime/fallbacks.ts';
-import { pauseOptimizing } from '../runtime/v8-flags.ts';
-import { ArrivalQueue } from './arrival-queue.ts';
+import { Admission, type NewClient } from './admission.ts';
 import type { ClientConnection, ClientPeer } from './client-connection.ts';
 import type { ListenerCounters } from './listener-counters.ts';
 import { ListeningSocket } from './listening-socket.ts';
@@ -22,7 +20,6 @@ import { NegotiatingStream } from './negotiating-stream.ts';
 import type { NodeNetwork } from './node-network.ts';
 import { PortUnification } from './port-unification.ts';
 import { SocketStream } from './socket-stream.ts';
-import { TlsArrivals } from './tls-arrivals.ts';
 
 /** The configuration of the client port. */
 export type ListenerConfig = ServerConfig['listener'];
@@ -31,8 +28,6 @@ export type ListenerConfig = ServerConfig['listener'];
 export interface TlsLayer {
   /** Whether new connections to the secure port are to be closed without a handshake. */
   readonly isDropping: boolean;
-  /** Resolves when its threads have started, or have failed to. */
-  readonly started: Promise<void>;
   /** Whether the handshake of a further client would start soon. */
   readonly hasRoom: boolean;
   /** Number of descriptors that it needs besides those of the sockets. */
@@ -47,7 +42,7 @@ export interface TlsLayer {
 
 /** Accepts clients on both ports, within common limits, and passes their streams to the network. */
 export class ClientListener {
-  readonly tlsArrivals: TlsArrivals;
+  readonly admission: Admission;
   readonly #config: ListenerConfig;
   readonly #network: NodeNetwork;
   readonly #clock: Clock;
@@ -55,7 +50,6 @@ export class ClientListener {
   readonly #fallbacks: Fallbacks;
   readonly #tls: TlsLayer | null;
   readonly #sockets: Readonly<Record<PortKind, ListeningSocket>>;
-  readonly #arrivals: ArrivalQueue;
   readonly #countByAddress = new Map<string, number>();
   readonly #connectionsMax: number;
   /** False until both ports are open, because the replica starts only then. */
@@ -89,15 +83,8 @@ export class ClientListener {
     this.#log = log;
     this.#fallbacks = new Fallbacks(log);
     this.#connectionsMax = Math.max(1, descriptors - (tls?.descriptors ?? 0));
-    this.#arrivals = new ArrivalQueue(clock, (...admitted) => this.#openOrHold(...admitted));
-    this.tlsArrivals = new TlsArrivals(
-      clock,
-      () => tls?.hasRoom ?? true,
-      ({ arrival, portKind, acceptedMs }) => this.#open(arrival, portKind, acceptedMs),
-    );
-    // A changed flag of V8 would make the threads start without the code cache of Node's modules.
-    this.tlsArrivals.onCrowd = (isWaiting) =>
-      void tls?.started.then(() => pauseOptimizing(isWaiting));
+    const hasTlsRoom = (): boolean => tls?.hasRoom ?? true;
+    this.admission = new Admission(clock, hasTlsRoom, (client) => this.#open(client));
     const socketFor = (kind: PortKind): ListeningSocket =>
       new ListeningSocket(config, clock, log, {
         onArrival: (arrival) => this.#onArrival(arrival, kind),
@@ -108,8 +95,8 @@ export class ClientListener {
 
   /** The fraction of the descriptors for clients that is in use. */
   get descriptorUsage(): number {
-    const waiting = this.#arrivals.size + this.tlsArrivals.size;
-    return (this.#network.connections.size + waiting + this.lentDescriptors) / this.#connectionsMax;
+    const used = this.#network.connections.size + this.admission.size + this.lentDescriptors;
+    return used / this.#connectionsMax;
   }
 
   /** The port in use, chosen by the system when the configured one is 0; null if there is none. */
@@ -148,8 +135,7 @@ export class ClientListener {
   remove(kind: PortKind): void {
     this.#log.info(`closing ${kind}Port, which a reconfiguration has removed`);
     this.#sockets[kind].moveTo(null);
-    this.#arrivals.clear(kind);
-    this.tlsArrivals.clear(kind);
+    this.admission.clear(kind);
     for (const { id, portKind } of this.#network.connections.values()) {
       if (portKind === kind) this.#network.close(id);
     }
@@ -158,8 +144,7 @@ export class ClientListener {
   /** Stops accepting clients. Connected clients stay connected. */
   close(): void {
     for (const socket of Object.values(this.#sockets)) socket.close();
-    this.#arrivals.clear();
-    this.tlsArrivals.clear();
+    this.admission.clear();
   }
 
   /** Takes over a stream within this process. Returns false if a limit is reached. */
@@ -202,54 +187,25 @@ export class ClientListener {
     );
   }
 
+  /** `maxClientCnxns` also limits the clients of an address that wait. */
   #onArrival(arrival: Arrival, portKind: PortKind): void {
-    const arrivals = this.#arrivals;
-    this.#network.onAccepted(this.#admitSome);
-    // TLS hides the timeout of a session, so reading the first bytes would not rank a crowd.
-    if (portKind === 'secureClient' && this.#hold(arrival, portKind, this.#clock.monotonicMs()))
-      return;
-    arrivals.add(arrival, portKind);
-    if (this.descriptorUsage > 1) arrivals.passLast();
-    else if (arrivals.size > serverLimits.arrivals.waitingMax) arrivals.admit(0);
-  }
-
-  readonly #admitSome = (durationMs: number): boolean => {
-    this.#arrivals.admit(durationMs);
-    return this.#arrivals.size > 0;
-  };
-
-  #openOrHold(arrival: Arrival, portKind: PortKind, acceptedMs: number): void {
-    const isTls =
-      portKind === 'secureClient' ||
-      (this.#config.portUnification && arrival.received[0] === tlsFirstByte);
-    if (!isTls || !this.#hold(arrival, portKind, acceptedMs))
-      this.#open(arrival, portKind, acceptedMs);
-  }
-
-  /**
-   * Lets a TLS client wait for room in a thread, or refuses it. Returns false if it is to be opened
-   * at once. `maxClientCnxns` also limits the clients of an address that wait.
-   */
-  #hold(arrival: Arrival, portKind: PortKind, acceptedMs: number): boolean {
-    const held = this.tlsArrivals;
-    const hasPlace = held.size < serverLimits.tlsQueueLengthMax && this.descriptorUsage < 1;
-    if (!hasPlace || !held.isHolding) return false;
     const address = plainAddress(arrival.address());
-    const count = Math.max(this.#countByAddress.get(address) ?? 0, held.countOf(address));
-    if (this.#admits(address, count)) held.add({ arrival, address, portKind, acceptedMs });
+    const client = { arrival, address, portKind, acceptedMs: this.#clock.monotonicMs() };
+    const queue = this.admission.queueFor(client, this.#config.portUnification);
+    const count = Math.max(this.#countByAddress.get(address) ?? 0, queue.countOf(address));
+    this.#network.onAccepted(this.admission.admit);
+    if (this.#admits(address, count)) queue.add(client);
     else arrival.close();
-    return true;
   }
 
-  #open(arrival: Arrival, portKind: PortKind, acceptedMs: number): void {
+  #open({ arrival, address, portKind }: NewClient): void {
     const [socket, { received }] = [arrival.open(), arrival];
-    const { remoteAddress, remotePort } = socket;
-    if (remoteAddress === undefined || remotePort === undefined) {
+    const { remotePort } = socket;
+    if (remotePort === undefined) {
       // The connection was reset after it was accepted.
       socket.on('error', ignoreError).destroy();
       return;
     }
-    const address = plainAddress(remoteAddress);
     const count = this.#countByAddress.get(address) ?? 0;
     const isDropped = portKind === 'secureClient' && this.#tls?.isDropping === true;
     if (!this.#isListening || isDropped || !this.#admits(address, count)) {
@@ -259,8 +215,7 @@ export class ClientListener {
     this.#countByAddress.set(address, count + 1);
     this.#fallbacks.checkAccepted(socket);
     socket.setNoDelay(true).setKeepAlive(this.#config.tcpKeepAlive);
-    const queuedMs = this.#clock.monotonicMs() - acceptedMs;
-    const peer = { address, port: remotePort, portKind, acceptedMs, queuedMs };
+    const peer = { address, port: remotePort, portKind };
     if (this.#isPlain(portKind, received)) {
       const connection = this.#network.adopt(new SocketStream(socket), peer);
       if (received.length > 0) this.#network.onBytes(connection, received, received.length);

@@ -31,8 +31,6 @@ export interface ClientInfo {
   readonly port: number;
   readonly secure: boolean;
   readonly identities: readonly Id[];
-  /** The time that the connection has waited for this server, ms. */
-  readonly waitedMs: number;
 }
 
 /** Handles four-letter words, the first four bytes of a connection. */
@@ -55,8 +53,8 @@ export interface NodeNetworkOptions {
   readonly isCongested?: () => boolean;
   /** See `Network`. Default: infinite. */
   readonly takeRequestUnits?: () => number;
-  /** Whether TLS handshakes wait for the processor. Default: never. */
-  readonly hasTlsBacklog?: () => boolean;
+  /** See `Network`. Default: never. */
+  readonly isAdmissionBehind?: () => boolean;
   /** Whether a connection is closed at its first bytes: a handshake or a word. Default: never. */
   readonly refuses?: (connection: ClientConnection, isHandshake: boolean) => boolean;
   /** Time limit for the connect request, ms. */
@@ -111,8 +109,19 @@ export class NodeNetwork implements Network, ConnectionEvents {
     return this.#connections;
   }
 
+  /** Number of connections with TLS. */
+  get secureCount(): number {
+    let count = 0;
+    for (const { stream } of this.#connections.values()) if (stream.secure) count++;
+    return count;
+  }
+
   get isCongested(): boolean {
     return this.#options.isCongested?.() === true;
+  }
+
+  get isAdmissionBehind(): boolean {
+    return this.#options.isAdmissionBehind?.() === true;
   }
 
   takeRequestUnits(): number {
@@ -260,7 +269,6 @@ export class NodeNetwork implements Network, ConnectionEvents {
       port,
       secure: stream.secure,
       identities: stream.identities,
-      waitedMs: this.#waitedMsOf(connection),
     });
     if (missing < 4) {
       // The length arrived in parts: pass it to the replica as a whole.
@@ -272,13 +280,6 @@ export class NodeNetwork implements Network, ConnectionEvents {
       connection.missingBytes += 4;
       this.#onHandshake(connection, bytes, 0, end);
     }
-  }
-
-  /** Without a backlog, a long handshake is the client's own delay. */
-  #waitedMsOf({ stream, acceptedMs, queuedMs }: ClientConnection): number {
-    const { hasTlsBacklog, clock } = this.#options;
-    const isBehind = stream.secure && acceptedMs !== undefined && hasTlsBacklog?.() === true;
-    return isBehind ? clock.monotonicMs() - acceptedMs : queuedMs;
   }
 
   #onHandshake(connection: ClientConnection, bytes: Uint8Array, start: number, end: number): void {

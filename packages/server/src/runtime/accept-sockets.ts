@@ -1,5 +1,4 @@
 import type { Server, Socket } from 'node:net';
-import { serverLimits } from '../base/limits.ts';
 import { readAtOnce } from './read-at-once.ts';
 import { type StreamHandle, socketOver } from './static-buffer-socket.ts';
 
@@ -109,5 +108,6 @@ interface AcceptedHandle extends StreamHandle {
   reset(): void;
 }
 
-const scratch = Buffer.alloc(serverLimits.arrivals.readBytesMax);
+/** A client's end can be seen only behind its first message, so this has room for a TLS hello. */
+const scratch = Buffer.alloc(4096);
 const noBytes = Buffer.alloc(0);

@@ -27,15 +27,6 @@ export function lowerHeapGrowth(): void {
   setFlagsFromString('--heap-growing-percent=70');
 }
 
-/**
- * Stops or resumes V8's optimizing compiler, in all threads. Compiled code stays. A crowd takes new
- * paths through the code. Compiling those takes a third of the time of a throttled member, whose
- * pings are then late.
- */
-export function pauseOptimizing(isPaused: boolean): void {
-  if (mayChangeProcess()) setFlagsFromString(isPaused ? '--no-turbofan' : '--turbofan');
-}
-
 let collect: ((options?: { type: 'minor' }) => void) | undefined;
 
 /** Lets `collectGarbage` and `prepareTrim` work, also in the threads that start afterwards. */

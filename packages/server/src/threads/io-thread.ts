@@ -16,9 +16,7 @@ import {
   type ThreadData,
 } from './records.ts';
 import { RemoteStream } from './remote-stream.ts';
-import { ReplyPace } from './reply-pace.ts';
 import { Ring } from './ring.ts';
-import { SocketWindow } from './socket-window.ts';
 
 /** One I/O thread, as the engine's thread sees it. When it ends, all its streams are closed. */
 export class IoThread<Types extends ProgramTypes> implements TimerListener {
@@ -34,8 +32,6 @@ export class IoThread<Types extends ProgramTypes> implements TimerListener {
   };
   readonly #link: Link<Command<Types>, Notice<Types['report']>>;
   readonly #streams = new Map<number, RemoteStream>();
-  readonly #pace: ReplyPace;
-  readonly #window = new SocketWindow();
   readonly #end = new AbortController();
   #worker: Worker | null = null;
   /** Null unless the thread is ready. */
@@ -61,7 +57,6 @@ export class IoThread<Types extends ProgramTypes> implements TimerListener {
       // The engine sends all replies of a turn in one callback.
       afterBatch: (callback) => process.nextTick(callback),
     });
-    this.#pace = new ReplyPace(this.#link);
     const { signal } = this.#end;
     this.ended = new Promise((resolve) => {
       signal.addEventListener('abort', () => {
@@ -88,9 +83,7 @@ export class IoThread<Types extends ProgramTypes> implements TimerListener {
 
   /** See `Network.isCongested`. A stuck thread must not stop the clients of the others. */
   get isCongested(): boolean {
-    const isAhead = this.#pace.isAhead(this.#options.clock.monotonicMs());
-    const isFull = this.#link.longBacklogBytes > serverLimits.ioBacklogBytesMax;
-    return (isAhead || isFull) && this.isResponsive;
+    return this.#link.longBacklogBytes > serverLimits.ioBacklogBytesMax && this.isResponsive;
   }
 
   /** Time that its event loop has not been idle so far, ms. */
@@ -112,9 +105,7 @@ export class IoThread<Types extends ProgramTypes> implements TimerListener {
   get hasRoom(): boolean {
     const { gauges } = this.#memory;
     const onTheWay = (this.#passedCount - Atomics.load(gauges, Gauge.received)) | 0;
-    const waiting = onTheWay + Atomics.load(gauges, Gauge.waiting);
-    const nowMs = this.#options.clock.monotonicMs();
-    return waiting < this.#window.sizeAt(nowMs, this.#passedCount - waiting);
+    return onTheWay + Atomics.load(gauges, Gauge.waiting) < serverLimits.tlsUnstartedMax;
   }
 
   /** Moves a socket to the thread. The stream has to be started in the same turn. */

@@ -11,8 +11,6 @@ import { type RecordReceiver, Ring } from './ring.ts';
 export class Link<Sent, Received> implements RecordReceiver, RecordSender {
   /** Size of the long records that wait for room in the ring, bytes. */
   longBacklogBytes = 0;
-  /** Size of all long records so far, bytes. */
-  longSentBytes = 0;
   readonly #options: LinkOptions<Received>;
   readonly #outgoing: Ring;
   readonly #incoming: Ring;
@@ -37,11 +35,6 @@ export class Link<Sent, Received> implements RecordReceiver, RecordSender {
     return this.#outgoing.readPosition;
   }
 
-  /** Size of the records in the ring to the other thread, bytes. */
-  get unreadBytes(): number {
-    return this.#outgoing.unreadBytes;
-  }
-
   send(
     kind: number,
     stream: number,
@@ -49,7 +42,6 @@ export class Link<Sent, Received> implements RecordReceiver, RecordSender {
     end: number = bytes.length,
   ): void {
     if (this.#isClosed) return;
-    this.longSentBytes += longBytes(end);
     let start = 0;
     do {
       const next = Math.min(end, start + this.#outgoing.payloadBytesMax);

@@ -143,13 +143,3 @@ function advance(side: Side, call: () => void): void {
     Reflect.set(globalThis, 'Atomics', real);
   }
 }
-
-test('the writer knows how much is not read yet', () => {
-  const memory = Ring.allocate(1024);
-  const [writer, reader] = [new Ring(memory), new Ring(memory)];
-  writer.write(1, 1, new Uint8Array(56), 0, 56);
-  writer.publish();
-  assert.equal(writer.unreadBytes, 64);
-  reader.read({ onRecord: () => {} });
-  assert.equal(writer.unreadBytes, 0);
-});

@@ -40,11 +40,6 @@ export class Ring {
     return Atomics.load(this.#control, Control.head);
   }
 
-  /** For the writer: the size of the records that are not read yet, bytes. */
-  get unreadBytes(): number {
-    return ((this.#control[Control.written] as number) - this.readPosition) | 0;
-  }
-
   /** Appends `bytes[start, end)`. Without room, marks the writer as waiting and returns false. */
   write(kind: number, stream: number, bytes: Uint8Array, start: number, end: number): boolean {
     const length = end - start;

@@ -8,11 +8,15 @@ import { ScriptedCluster } from '../ensemble/scripted-cluster.ts';
 type Role = 'leading' | 'following' | 'observing';
 
 /** Returns whether the leader learns of a crowd when 20 handshakes wait at a member. */
-function isCrowd(role: Role, change: (session: ConnectResponse) => ConnectResponse | null) {
+function isCrowd(
+  role: Role,
+  change: (session: ConnectResponse) => ConnectResponse | null,
+  handshakeMs = 100,
+) {
   const cluster = new ScriptedCluster({ observers: 1, observerMasters: true }).start();
   const member = cluster.first(role);
   const clients = Array.from({ length: 20 }, () => cluster.open(member, { timeOut: 30_000 }));
-  member.handshakeMs = 100;
+  member.handshakeMs = handshakeMs;
   const server = { ...cluster.server(member), settle: () => {} };
   for (const { session } of clients) {
     const client = new ScriptedClient(server);
@@ -26,24 +30,13 @@ for (const role of ['leading', 'following', 'observing'] as const) {
   test(`the leader learns of a crowd that waits at a member that is ${role}`, () => {
     assert.ok(isCrowd(role, (session) => session));
   });
-
-  test(`a late client at a member that is ${role} makes the leader wait for others`, () => {
-    const cluster = new ScriptedCluster({ observers: 1, observerMasters: true }).start();
-    const member = cluster.first(role);
-    const { crowd } = cluster.leader.replica?.state.sessions ?? assert.fail();
-    const { session } = cluster.open(member, { timeOut: 30_000 });
-    for (let i = 0; i < 10; i++) {
-      cluster.advance(5000);
-      crowd.onReported(cluster.leader.replica?.member?.context.clock.monotonicMs() ?? 0);
-    }
-    cluster.advance(6000);
-    assert.equal(crowd.untilMs, crowd.seenMs);
-    cluster.open(member, { timeOut: 30_000, session });
-    assert.equal(crowd.untilMs, crowd.seenMs + 30_000);
-  });
 }
 
 test('clients that ask for new sessions, or have wrong passwords, are no crowd', () => {
   assert.ok(!isCrowd('following', () => null));
   assert.ok(!isCrowd('following', (session) => ({ ...session, passwd: new Uint8Array(16) })));
+});
+
+test('clients that return to a member that keeps up are no crowd', () => {
+  assert.ok(!isCrowd('following', (session) => session, 20));
 });

@@ -8,13 +8,13 @@ import type {
   PeerStreamId,
 } from '@meerkat/engine';
 import type { SimulatedPeerNetwork } from '@meerkat/world';
-import type { HandshakeLine } from './handshake-line.ts';
+import type { SlowHandshakes } from './slow-handshakes.ts';
 
 /** Receives the port's events; `Replica` has these methods. */
 export interface ClientPortEvents {
   onClientOpened(
     connection: ConnectionId,
-    info: { address: string; port: number; secure: boolean; waitedMs: number },
+    info: { address: string; port: number; secure: boolean },
   ): void;
   onClientBytes(connection: ConnectionId, bytes: Uint8Array, start: number, end: number): void;
   onClientClosed(connection: ConnectionId): void;
@@ -28,7 +28,7 @@ export class ClientPort implements Network, PeerListenerEvents, PeerStreamEvents
   /** Called with the work behind sent frames: a unit for each, and one per 256 bytes. */
   onWork: (units: number) => void = () => {};
   readonly #peers: SimulatedPeerNetwork;
-  readonly #handshakes: HandshakeLine;
+  readonly #handshakes: SlowHandshakes;
   #events: ClientPortEvents | null = null;
   #listener: PeerListenerId = 0;
   #port = 0;
@@ -38,7 +38,7 @@ export class ClientPort implements Network, PeerListenerEvents, PeerStreamEvents
   /** Streams that have sent nothing yet. */
   readonly #silent = new Set<PeerStreamId>();
 
-  constructor(peers: SimulatedPeerNetwork, handshakes: HandshakeLine) {
+  constructor(peers: SimulatedPeerNetwork, handshakes: SlowHandshakes) {
     this.#handshakes = handshakes;
     this.#peers = peers;
   }
@@ -62,8 +62,12 @@ export class ClientPort implements Network, PeerListenerEvents, PeerStreamEvents
     return this.#peers.send(connection, bytes, start, end);
   }
 
+  get isAdmissionBehind(): boolean {
+    return this.#handshakes.queue.isBehind;
+  }
+
   takeRequestUnits(): number {
-    return this.#handshakes.takeRequestUnits();
+    return this.#handshakes.queue.takeRequestUnits();
   }
 
   unsentBytes(connection: ConnectionId): number {
@@ -95,9 +99,7 @@ export class ClientPort implements Network, PeerListenerEvents, PeerStreamEvents
   ): PeerStreamEvents {
     this.#silent.add(stream);
     const peer = { address: from.host, port: from.port, secure: false };
-    this.#handshakes.add(stream, (waitedMs) => {
-      this.#events?.onClientOpened(stream, { ...peer, waitedMs });
-    });
+    this.#handshakes.add(stream, from.host, () => this.#events?.onClientOpened(stream, peer));
     return this;
   }
 

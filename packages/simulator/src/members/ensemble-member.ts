@@ -30,8 +30,8 @@ import { ClientPort } from './client-port.ts';
 import { ConfigurationFiles } from './configuration-files.ts';
 import { describeReason, linkLosses } from './describe-reason.ts';
 import { discardedAudit } from './discarded-audit.ts';
-import { HandshakeLine } from './handshake-line.ts';
 import type { behaveLikeJava } from './java-member.ts';
+import { SlowHandshakes } from './slow-handshakes.ts';
 
 /** How a member crashes: a power failure, which loses unsynced data, or only its process. */
 export type EndOfLife = 'power' | 'kill';
@@ -290,7 +290,7 @@ export class EnsembleMember {
     const process = this.loop ?? new ProcessClock(this.#shared, this.clockOptions);
     const peers = this.#fabric.networkOf(this.host, process);
     const endTurn = (): void => peers.onTurnEnd?.();
-    const handshakes = new HandshakeLine(process, () => this.handshakeMs, endTurn);
+    const handshakes = new SlowHandshakes(process, () => this.handshakeMs, endTurn);
     const network = new ClientPort(peers, handshakes);
     let owedMs = 0;
     const work = (ms: number): void => {

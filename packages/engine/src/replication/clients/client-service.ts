@@ -109,10 +109,8 @@ export class ClientService {
 
   /** Records that a client has returned to another member, and closes its older connection here. */
   onMovedAway(session: Session): void {
-    const { state, clock } = this.#context;
     this.#intake.onSessionEnding(session.idHi, session.idLo);
-    state.sessions.crowd.onReturned(session, clock.monotonicMs());
-    state.passwords.onReturned(session);
+    this.#context.state.passwords.onReturned(session);
   }
 
   /** Reads the clock once for the replies to the transactions that are applied next. */

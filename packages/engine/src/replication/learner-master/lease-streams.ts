@@ -49,8 +49,7 @@ export class LeaseStreams {
     };
     // An observer master passes this on with its own next report.
     const onCrowd = (): void => {
-      if (learner.stage === LearnerStage.serving)
-        state.sessions.crowd.onReported(clock.monotonicMs());
+      if (learner.stage === LearnerStage.serving) state.sessions.crowd.seenMs = clock.monotonicMs();
     };
     const stream = new LeaseStream(id, peers, limits.leaseReportBytesMax, { onReport, onCrowd });
     this.#offered.set(learner.stream, stream);

@@ -1,5 +1,5 @@
 import type { ClusterMember } from '@meerkat/api';
-import { isServing } from '@meerkat/api/text';
+import { isServing, neededCores } from '@meerkat/api/text';
 import { bracketed, parseQuorumConfig } from '@meerkat/engine';
 import { asZxid, epochOf, formatZxid } from '@meerkat/protocol';
 import { hiddenFromCurator } from '../../base/curator-addresses.ts';
@@ -25,6 +25,7 @@ export function describeMembers(survey: Survey): ClusterMember[] {
       member !== leader && isServing(state) && (lag ?? 0) > adminLimits.lagTransactionsMax;
     const syncOverdueMs = Math.round(1000 * (figure('meerkat_sync_overdue_seconds') ?? 0));
     const droppedAuditEvents = figure('meerkat_audit_dropped_events') ?? 0;
+    const [cores, tlsClients] = [figure('meerkat_cores'), figure('meerkat_tls_connections') ?? 0];
     const sync = syncOf(member, leader);
     const absence = absenceOf(survey, member);
     const wait = waitTextOf(survey, member, lines);
@@ -66,6 +67,8 @@ export function describeMembers(survey: Survey): ClusterMember[] {
       ...(syncOverdueMs > 0 && { syncOverdueMs }),
       ...(survey.operations?.joining.includes(id) === true && { isJoining: true }),
       ...(hidden.some((line) => line.id === id) && { isHiddenFromCurator: true }),
+      ...(cores !== null &&
+        cores < neededCores(tlsClients) && { excessLoad: { cores, tlsClients } }),
       ...(droppedAuditEvents > 0 && { droppedAuditEvents }),
       ...(figure('meerkat_accepts_loss') === 1 && { acceptsLoss: true }),
     };

@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import type { ClusterEvent, MemberState } from '@meerkat/api';
-import { healthText, summaryText } from '@meerkat/api/text';
+import { healthFindings, healthText, summaryText } from '@meerkat/api/text';
 import { overdueSync } from '../../four-letter-words/monitor-word.ts';
 import { answerText, type WordContext } from '../../four-letter-words/word-context.ts';
 import { contactNotes } from '../../members/contact-report.ts';
@@ -182,6 +182,26 @@ function healthOf(survey: Survey): string {
   const health = clusterHealth(members, survey.facts);
   return `${health.level}: ${healthText({ members, health, nowMs: 0 }, 'en').headline}`;
 }
+
+function assessLoad(meerkat_cores: number, meerkat_tls_connections: number): string[] {
+  const survey = surveyOf([['leader', { meerkat_cores, meerkat_tls_connections }], 'follower']);
+  const members = describeMembers(survey);
+  const cluster = { members, health: clusterHealth(members, survey.facts), nowMs: 0 };
+  const { level, headline } = summaryText(cluster, 'en');
+  assert.equal(headline.endsWith('A member is beyond the supported load.'), level === 'warning');
+  return healthFindings(cluster, 'en').map(({ text }) => text.split('. ')[0] ?? '');
+}
+
+test('a member with less than half a core, or too many TLS clients, is a warning', () => {
+  assert.deepEqual(assessLoad(0.25, 0), ['zk1 may use 0.25 of the 0.5 cores that a member needs']);
+  assert.deepEqual(assessLoad(1, 12_001), [
+    'zk1 may use 1 of the 1.3 cores that its 12,001 TLS clients need',
+  ]);
+});
+
+test('a member at the edge of the supported load is no warning', () => {
+  assert.deepEqual([assessLoad(0.5, 5000), assessLoad(2, 20_000)], [[], []]);
+});
 
 test('an overdue sync is a warning, and critical if the other voters are no quorum', () => {
   const hung = { meerkat_sync_overdue_seconds: 12 };

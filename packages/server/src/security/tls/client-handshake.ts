@@ -8,7 +8,7 @@ import type { DeadlineQueue } from '../../listener/deadline-queue.ts';
 import type { Negotiation } from '../../listener/negotiating-stream.ts';
 import { SocketStream } from '../../listener/socket-stream.ts';
 import { clientExpiryOf } from './expiry-rules.ts';
-import type { HandshakeQueue, QueuedHandshake } from './handshake-queue.ts';
+import type { HandshakeSteps, SteppedHandshake } from './handshake-steps.ts';
 import type { Handshaker } from './handshaker.ts';
 import { refusalFor, refusalForPlain, refusals } from './refusals.ts';
 import { TlsStream } from './tls-stream.ts';
@@ -17,7 +17,7 @@ import { TlsStream } from './tls-stream.ts';
  * Takes a connection from its first byte to a verified peer, or closes it. No byte of a TLS client
  * reaches the engine before its certificate is verified.
  */
-export class ClientHandshake implements Negotiation, StreamReceiver, QueuedHandshake {
+export class ClientHandshake implements Negotiation, StreamReceiver, SteppedHandshake {
   readonly address: string;
   /** The plain socket, and TLS over it from the start of the handshake. */
   stream: ClientStream;
@@ -70,7 +70,7 @@ export class ClientHandshake implements Negotiation, StreamReceiver, QueuedHands
       address: this.address,
       schedule: (step) => {
         this.#nextStep = step;
-        this.#host.queue.onReady(this);
+        this.#host.steps.onReady(this);
       },
     });
     const stream = new TlsStream(socket);
@@ -99,7 +99,7 @@ export class ClientHandshake implements Negotiation, StreamReceiver, QueuedHands
     if (this.#phase === 'queued' || !hasWholeRecord(this.#hello)) return;
     this.#phase = 'queued';
     this.#host.deadlines.remove(this);
-    if (!this.#host.queue.add(this)) this.refuse(refusals.queueFull);
+    if (!this.#host.steps.add(this)) this.refuse(refusals.queueFull);
   }
 
   async #verify(socket: TLSSocket, stream: TlsStream): Promise<void> {
@@ -131,7 +131,7 @@ export class ClientHandshake implements Negotiation, StreamReceiver, QueuedHands
 
   #leaveQueues(): void {
     this.#host.unfinished.delete(this);
-    this.#host.queue.remove(this);
+    this.#host.steps.remove(this);
     this.#host.deadlines.remove(this);
   }
 }
@@ -139,7 +139,7 @@ export class ClientHandshake implements Negotiation, StreamReceiver, QueuedHands
 /** The parts that all handshakes share. */
 export interface HandshakeHost {
   readonly handshaker: Handshaker;
-  readonly queue: HandshakeQueue;
+  readonly steps: HandshakeSteps;
   readonly deadlines: DeadlineQueue<ClientHandshake>;
   /** The handshakes that may still need processor time. */
   readonly unfinished: Set<ClientHandshake>;

@@ -1,5 +1,4 @@
-import type { Clock, TimerListener } from '@meerkat/engine';
-import { FairQueue } from '../../base/fair-queue.ts';
+import { type Clock, FairQueue, type TimerListener } from '@meerkat/engine';
 import { serverLimits } from '../../base/limits.ts';
 
 /**

@@ -5,14 +5,14 @@ import { serverLimits } from '../../base/limits.ts';
 import { DeadlineQueue } from '../../listener/deadline-queue.ts';
 import { NegotiatingStream } from '../../listener/negotiating-stream.ts';
 import { ClientHandshake, type HandshakeHost } from './client-handshake.ts';
-import type { HandshakeQueue } from './handshake-queue.ts';
+import type { HandshakeSteps } from './handshake-steps.ts';
 import type { Handshaker } from './handshaker.ts';
 import { refusals } from './refusals.ts';
 
 /** Turns the sockets of clients into streams with TLS, in the thread that calls it. */
 export class TlsAcceptor implements HandshakeHost {
   readonly handshaker: Handshaker;
-  readonly queue: HandshakeQueue;
+  readonly steps: HandshakeSteps;
   readonly deadlines: DeadlineQueue<ClientHandshake>;
   readonly unfinished: Set<ClientHandshake> = new Set();
   readonly onRefused: HandshakeHost['onRefused'];
@@ -22,12 +22,12 @@ export class TlsAcceptor implements HandshakeHost {
 
   constructor(
     handshaker: Handshaker,
-    queue: HandshakeQueue,
+    steps: HandshakeSteps,
     clock: Clock,
     onRefused: HandshakeHost['onRefused'],
   ) {
     this.handshaker = handshaker;
-    this.queue = queue;
+    this.steps = steps;
     this.onRefused = onRefused;
     this.#clock = clock;
     this.deadlines = new DeadlineQueue(clock, handshaker.settings.handshakeTimeoutMs, (late) => {

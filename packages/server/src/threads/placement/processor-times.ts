@@ -16,13 +16,18 @@ export function readProcessorTimes(read: ReadText = readText): ProcessorTimes {
   };
 }
 
-/**
- * The number of cores that this process can keep busy, at least 1. Depending on the version of
- * Node.js, `availableParallelism` ignores or misreads the quota of a container.
- */
+/** The number of cores that this process can keep busy, at least 1. */
 export function usableCoreCount(read: ReadText = readText): number {
+  return Math.max(1, Math.floor(coreShareReader(read)()));
+}
+
+/**
+ * Returns a function for the cores that this process may use, which can be a fraction. It follows a
+ * changed quota. `availableParallelism` ignores or misreads the quota of a container.
+ */
+export function coreShareReader(read: ReadText = readText): () => number {
   const cores = idleMsByCore(read)?.length ?? availableParallelism();
-  return Math.max(1, Math.min(cores, Math.floor(quotaCores(read))));
+  return () => Math.min(cores, quotaCores(read));
 }
 
 /** Counters of processor time at one moment. */

@@ -6,7 +6,7 @@ import type { ClientPortConfig } from '../../configuration/settings/server-confi
 import type { TlsLayer } from '../../listener/client-listener.ts';
 import type { Log } from '../../logging/log.ts';
 import { logRefusal } from '../../logging/security-events.ts';
-import { HandshakeQueue } from '../../security/tls/handshake-queue.ts';
+import { HandshakeSteps } from '../../security/tls/handshake-steps.ts';
 import { refusals } from '../../security/tls/refusals.ts';
 import { TlsAcceptor } from '../../security/tls/tls-acceptor.ts';
 import type { TlsEndpoint } from '../../security/tls/tls-endpoint.ts';
@@ -28,7 +28,6 @@ export class ClientTls implements TlsLayer {
   readonly #local: TlsAcceptor;
   /** Whether this thread may keep connections although an I/O thread runs. */
   readonly #prefersLocal: boolean;
-  readonly #start = Promise.withResolvers<void>();
   #hasStarted = false;
 
   constructor(endpoint: TlsEndpoint, options: ClientTlsOptions) {
@@ -38,8 +37,9 @@ export class ClientTls implements TlsLayer {
     const isSmall = config.ioThreads === 'auto' && usableCoreCount() < serverLimits.ioTlsCoresMin;
     // An admitted peer can send records without content, which no quota counts.
     this.#prefersLocal = isSmall && endpoint.settings.clientAuth === 'need';
-    const queue = new HandshakeQueue(clock, config.tlsHandshakesMax, busyTurns);
-    this.#local = new TlsAcceptor(endpoint, queue, clock, (address, refusal, subject) => {
+    const [stepsMax, sliceMs] = [config.tlsHandshakesMax, serverLimits.ioSliceMs];
+    const steps = new HandshakeSteps(clock, { stepsMax, sliceMs, busyTurns });
+    this.#local = new TlsAcceptor(endpoint, steps, clock, (address, refusal, subject) => {
       this.#onRefused({ address, refusal, subject });
     });
     this.threads = new IoThreadPool<TlsProgram>(
@@ -58,14 +58,11 @@ export class ClientTls implements TlsLayer {
     return this.#options.config.dropsTlsWhenNotServing && !this.#options.isServing();
   }
 
-  get started(): Promise<void> {
-    return this.#start.promise;
-  }
-
   /** False while the threads start. If none runs afterwards, this thread takes all clients. */
   get hasRoom(): boolean {
     const { responsive } = this.threads;
-    return responsive.length === 0 ? this.#hasStarted : responsive.some((thread) => thread.hasRoom);
+    if (responsive.length > 0) return responsive.some((thread) => thread.hasRoom);
+    return this.#hasStarted && this.#local.steps.unstartedCount < serverLimits.tlsUnstartedMax;
   }
 
   get descriptors(): number {
@@ -74,7 +71,7 @@ export class ClientTls implements TlsLayer {
 
   /** Number of handshakes that wait or are in progress, in all threads. */
   get handshakeCount(): number {
-    return this.#local.queue.size + this.threads.gauge;
+    return this.#local.steps.size + this.threads.gauge;
   }
 
   /** Starts the threads. Never rejects. */
@@ -83,7 +80,6 @@ export class ClientTls implements TlsLayer {
     this.#shareFiles();
     await this.threads.start(threadCountOf(this.#options.config));
     this.#hasStarted = true;
-    this.#start.resolve();
   }
 
   accept(socket: Socket, address: string, received: Buffer): ClientStream {

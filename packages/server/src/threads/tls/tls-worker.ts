@@ -3,7 +3,7 @@ import { assert } from '@meerkat/protocol';
 import { Revocation, TlsContext } from '@meerkat/security/tls';
 import { serverLimits } from '../../base/limits.ts';
 import { NodeClock } from '../../ports/node-clock.ts';
-import { HandshakeQueue } from '../../security/tls/handshake-queue.ts';
+import { HandshakeSteps } from '../../security/tls/handshake-steps.ts';
 import { Handshaker, type HandshakerEnvironment } from '../../security/tls/handshaker.ts';
 import { TlsAcceptor } from '../../security/tls/tls-acceptor.ts';
 import { ThreadHost } from '../thread-host.ts';
@@ -33,12 +33,13 @@ function createAcceptor(context: TlsContext): TlsAcceptor {
   };
   const handshaker = new Handshaker(tls, { clock, log }, revocation, context);
   handshaker.onTimer();
-  const queue = new HandshakeQueue(clock, handshakesMax, () => host.recordCount, {
-    durationMs: serverLimits.ioHandshakeBatchMs,
-    startsMax: serverLimits.ioHandshakeStartsMax,
+  const steps = new HandshakeSteps(clock, {
+    stepsMax: handshakesMax,
+    sliceMs: serverLimits.ioReplySliceMs,
+    busyTurns: () => host.recordCount,
   });
-  queue.onResize = () => host.setGauges(queue.size, queue.freshCount);
-  return new TlsAcceptor(handshaker, queue, clock, (address, refusal, subject) => {
+  steps.onResize = () => host.setGauges(steps.size, steps.unstartedCount);
+  return new TlsAcceptor(handshaker, steps, clock, (address, refusal, subject) => {
     host.report({ address, refusal, subject });
   });
 }

@@ -12,6 +12,10 @@ export class FairQueue<Item extends { readonly address: string }> {
     return this.#byAddress.get(address)?.size ?? 0;
   }
 
+  *[Symbol.iterator](): Generator<Item> {
+    for (const items of this.#byAddress.values()) yield* items;
+  }
+
   /** Adds an item, unless it is in the queue. */
   add(item: Item): void {
     const items = this.#byAddress.get(item.address) ?? new Set();
