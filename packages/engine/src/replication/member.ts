@@ -410,6 +410,8 @@ export class Member extends MemberStatus implements RoleEvents, TimerListener {
     trust.forgetEarlierEpoch();
     this.context.attempt(() => this.#endWait());
     this.context.attempt(() => trust.onServing(role));
+    // A failed write has closed this member.
+    if (this.#state.kind !== 'serving') return;
     this.#reportRole({ electionMs, syncMs, sync });
     const isRelayed = name === 'observing' && this.#attempts.masterId !== null;
     clients.resume(

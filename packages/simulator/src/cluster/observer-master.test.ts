@@ -1,5 +1,6 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
+import { DiskError } from '@meerkat/engine';
 import { ErrorCode, OpCode } from '@meerkat/protocol';
 import { ScriptedCluster } from '../ensemble/scripted-cluster.ts';
 import type { EnsembleMember } from '../members/ensemble-member.ts';
@@ -274,4 +275,19 @@ test('a voter is refused at the observer port', () => {
   cluster.advance(100);
   assert.notEqual(end, '');
   assert.ok(cluster.notices.some((text) => text.includes('it is no observer')));
+});
+
+test('a follower whose disk fails as it begins to serve takes no role and no observers', (t) => {
+  const cluster = running();
+  const follower = cluster.first('following');
+  cluster.crash([follower]);
+  cluster.world.start(follower);
+  const member = follower.replica?.member ?? assert.fail();
+  const learners: { observerMaster: unknown }[] = [];
+  t.mock.method(member.context.trust, 'onServing', () => {
+    learners.push(member.learner ?? assert.fail());
+    throw new DiskError('EIO', 'historyId', 'write');
+  });
+  cluster.until(() => learners.length > 0);
+  assert.deepEqual([follower.role, learners[0]?.observerMaster], ['looking', null]);
 });

@@ -299,7 +299,7 @@ export class Learner
     clients.serve(this.#forwardedWrites);
     if (!this.#isObserver) this.#broadcast.acknowledge(durableZxid);
     this.#context.member.onServing(this.takeover.kind, this.#renewal !== null);
-    if (this.#isObserver || ensemble.observerMasterPort === 0) return;
+    if (this.isOver || this.#isObserver || ensemble.observerMasterPort === 0) return;
     const [epoch, link, route] = [this.epoch, this.#link, this.#forwardedWrites];
     this.observerMaster = new ObserverMaster(this.#context, epoch, link, route, this.#reports);
     this.observerMaster.start(this.#renewal);
