@@ -19,7 +19,7 @@ export class AdmissionQueue<Client extends WaitingClient> {
   readonly #clock: Pick<Clock, 'monotonicMs'>;
   readonly #host: AdmissionHost<Client>;
   readonly #fresh = new FairQueue<Client>();
-  /** The oldest comes first. */
+  /** In the order in which they were found to be late, which is about that of their arrival. */
   #late: Client[] = [];
   readonly #lateByAddress = new Tally();
   /** Number of starts since the oldest connection was last offered a turn. */
@@ -61,6 +61,11 @@ export class AdmissionQueue<Client extends WaitingClient> {
       nowMs = this.#clock.monotonicMs();
       if (nowMs >= endMs) return;
     }
+  }
+
+  /** Removes and returns the oldest late connection, to make room for a new one. */
+  takeOldest(): Client | undefined {
+    return this.#takeLate('shift');
   }
 
   /** Removes and returns the connections that match. */

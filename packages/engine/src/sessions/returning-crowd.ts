@@ -4,7 +4,7 @@
  * timeout from the end of the crowd: the time in a member's queue is not the silence of a client.
  *
  * Only a client that resumes a session proves a crowd. So a flood of anonymous connections delays
- * no expiry, and nor does a member that keeps up.
+ * an expiry only while real clients return beside it, and a member that keeps up delays none.
  */
 export class ReturningCrowd {
   /** When a client last resumed its session beside a queue that was behind; monotonic ms. */
@@ -26,7 +26,7 @@ export class ReturningCrowd {
 }
 
 /**
- * The longest time that a silent session lives beyond its timeout. The largest supported crowd,
- * 10,000 TLS clients for each core, returns within about a minute.
+ * The longest time that a silent session lives beyond its timeout. That is ten times as long as
+ * the clients of a failed member need to return, at the edge of the supported load.
  */
 export const graceMsMax = 300_000;

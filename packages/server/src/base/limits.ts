@@ -21,6 +21,8 @@ export interface ServerLimits {
   readonly listenBacklog: number;
   /** Bytes that a client may send before its TLS handshake starts: a record and a little more. */
   readonly tlsHelloBytesMax: number;
+  /** Number of waiting TLS clients, and of handshakes in a thread: what a core supports. */
+  readonly tlsHandshakesMax: number;
   /**
    * A thread has room while fewer new sockets wait for their first step. So many keep it busy until
    * `Admission` looks again, and take a member with half a core a twentieth of a second.
@@ -325,6 +327,7 @@ export const serverLimits: ServerLimits = {
   descriptorShareMax: 1 / 8,
   listenBacklog: 4096,
   tlsHelloBytesMax: 17 * 1024,
+  tlsHandshakesMax: 10_000,
   tlsUnstartedMax: 8,
   tlsPoll: { share: 0.25, intervalMsMax: 100 },
   tlsFreeBytes: 4096,

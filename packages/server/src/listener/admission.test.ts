@@ -1,6 +1,7 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { ManualClock } from '@meerkat/world';
+import { serverLimits } from '../base/limits.ts';
 import type { PortKind } from '../configuration/settings/server-config.ts';
 import { Admission, roomCheckMs } from './admission.ts';
 
@@ -8,22 +9,26 @@ function setUp(isUnified = false) {
   const clock = new ManualClock();
   const calls: string[] = [];
   const thread = { hasRoom: false };
-  const admission = new Admission(
-    clock,
-    () => thread.hasRoom,
-    ({ address }) => void calls.push(address),
-  );
+  const admission = new Admission(clock, {
+    isUnified,
+    hasTlsRoom: () => thread.hasRoom,
+    admits: () => true,
+    start({ address }) {
+      calls.push(address);
+      thread.hasRoom &&= address !== 'last';
+    },
+    onQueueFull: (address) => void calls.push(`full ${address}`),
+  });
   const add = (address: string, received: Buffer, portKind: PortKind, hasEnded = false): void => {
     const arrival = {
       received,
-      read: () => received.length > 0,
       hasEnded: () => hasEnded,
       address: () => address,
       open: () => assert.fail(),
       close: () => void calls.push(`close ${address}`),
     };
     const client = { arrival, address, portKind, acceptedMs: clock.monotonicMs() };
-    admission.queueFor(client, isUnified).add(client);
+    admission.add(client);
   };
   return { clock, calls, thread, admission, add };
 }
@@ -41,13 +46,13 @@ test('a plain client does not wait behind TLS clients, who pass when a thread ha
   assert.deepEqual([calls, clock.pendingCount], [['plain', 'TLS'], 0]);
 });
 
-test('on a unified port, a client waits for a thread unless it has sent plain bytes', () => {
+test('on a unified port, only a client that has begun TLS waits for a thread', () => {
   const { calls, admission, add } = setUp(true);
   add('TLS', hello, 'client');
   add('silent', nothing, 'client');
   add('plain', request, 'client');
   admission.admit(10);
-  assert.deepEqual([calls, admission.tls.size], [['plain'], 2]);
+  assert.deepEqual([calls, admission.tls.size], [['silent', 'plain'], 1]);
 });
 
 test('a client that has left is dropped, unless it has sent text', () => {
@@ -69,4 +74,18 @@ test('a port that closes takes only its own clients with it', () => {
   assert.deepEqual([calls.splice(0), admission.size], [['close secure'], 2]);
   admission.clear();
   assert.deepEqual([calls, admission.size], [['close unified', 'close plain'], 0]);
+});
+
+test('a full queue gives up its oldest late client, or else the new one', () => {
+  const { clock, calls, thread, admission, add } = setUp();
+  add('oldest', hello, 'secureClient');
+  clock.advance(1000);
+  add('last', hello, 'secureClient');
+  thread.hasRoom = true;
+  admission.admit(10);
+  while (admission.size < serverLimits.tlsHandshakesMax) add('flood', hello, 'secureClient');
+  assert.deepEqual(calls.splice(0), ['last']);
+  add('new', hello, 'secureClient');
+  add('newer', hello, 'secureClient');
+  assert.deepEqual(calls, ['close oldest', 'full oldest', 'close newer', 'full newer']);
 });

@@ -5,46 +5,60 @@ import {
   type WaitingClient,
 } from '@meerkat/engine';
 import { tlsFirstByte } from '../base/client-stream.ts';
+import { serverLimits } from '../base/limits.ts';
 import { admitMs } from '../base/turn.ts';
 import type { PortKind } from '../configuration/settings/server-config.ts';
 import type { Arrival } from '../runtime/accept-sockets.ts';
 
 /**
- * Puts each accepted connection into one `AdmissionQueue`: that of TLS clients, who wait for room
- * in a thread, or that of plain clients, who never wait behind a TLS handshake.
+ * Lets each accepted connection wait in an `AdmissionQueue`. TLS clients have their own, in which
+ * they wait for room in a thread, so that no plain client waits behind a TLS handshake.
  */
 export class Admission implements TimerListener {
   readonly tls: AdmissionQueue<NewClient>;
-  readonly plain: AdmissionQueue<NewClient>;
+  readonly #plain: AdmissionQueue<NewClient>;
   readonly #clock: Clock;
+  readonly #host: AdmissionHost;
   #hasTimer = false;
 
-  /** @param hasTlsRoom see `TlsLayer.hasRoom` */
-  constructor(clock: Clock, hasTlsRoom: () => boolean, start: (client: NewClient) => void) {
+  constructor(clock: Clock, host: AdmissionHost) {
     this.#clock = clock;
-    this.tls = new AdmissionQueue(clock, { hasRoom: hasTlsRoom, dropIfGone, start });
-    this.plain = new AdmissionQueue(clock, { hasRoom: () => true, dropIfGone, start });
+    this.#host = host;
+    this.tls = new AdmissionQueue(clock, {
+      hasRoom: host.hasTlsRoom,
+      dropIfGone,
+      start: host.start,
+    });
+    this.#plain = new AdmissionQueue(clock, {
+      hasRoom: () => true,
+      dropIfGone,
+      // A client writes only after it has connected, so its first byte is looked at this late.
+      start: (client) =>
+        host.isUnified && client.arrival.received[0] === tlsFirstByte
+          ? this.#addTls(client)
+          : host.start(client),
+    });
   }
 
   get size(): number {
-    return this.tls.size + this.plain.size;
+    return this.tls.size + this.#plain.size;
   }
 
   get isBehind(): boolean {
-    return this.tls.isBehind || this.plain.isBehind;
+    return this.tls.isBehind || this.#plain.isBehind;
   }
 
-  /** Returns the queue of a connection. On a unified port, a silent client may still use TLS. */
-  queueFor({ arrival, portKind }: NewClient, isUnified: boolean): AdmissionQueue<NewClient> {
-    const mayUseTls = isUnified && (!arrival.read() || arrival.received[0] === tlsFirstByte);
-    return portKind === 'secureClient' || mayUseTls ? this.tls : this.plain;
+  add(client: NewClient): void {
+    if (client.portKind === 'client') this.#plain.add(client);
+    // The attempts that clients have given up during a pause of this member take no place.
+    else if (!dropIfGone(client)) this.#addTls(client);
   }
 
   /** See `Turn.onAccepted`. A timer takes over the TLS clients that find no room. */
   readonly admit = (durationMs: number): boolean => {
-    this.plain.admit(durationMs);
+    this.#plain.admit(durationMs);
     this.#admitTls(durationMs);
-    return this.plain.size > 0;
+    return this.#plain.size > 0;
   };
 
   onTimer(): void {
@@ -55,10 +69,23 @@ export class Admission implements TimerListener {
   /** Closes the connections of a port, or of both. */
   clear(portKind?: PortKind): void {
     const isOfPort = (client: NewClient): boolean =>
-      client.portKind === (portKind ?? client.portKind);
-    for (const queue of [this.tls, this.plain]) {
+      portKind === undefined || client.portKind === portKind;
+    for (const queue of [this.tls, this.#plain]) {
       for (const { arrival } of queue.remove(isOfPort)) arrival.close();
     }
+  }
+
+  /** A full queue gives up its oldest connection, so that a flood cannot keep new clients out. */
+  #addTls(client: NewClient): void {
+    const { tls } = this;
+    if (!this.#host.admits(client.address, tls.countOf(client.address)))
+      return client.arrival.close();
+    const isFull = tls.size >= serverLimits.tlsHandshakesMax;
+    const surplus = isFull ? (tls.takeOldest() ?? client) : null;
+    if (surplus !== client) tls.add(client);
+    if (surplus === null) return;
+    surplus.arrival.close();
+    this.#host.onQueueFull(surplus.address);
   }
 
   #admitTls(durationMs: number): void {
@@ -72,6 +99,19 @@ export class Admission implements TimerListener {
 export interface NewClient extends WaitingClient {
   readonly arrival: Arrival;
   readonly portKind: PortKind;
+}
+
+/** The listener, as `Admission` uses it. */
+export interface AdmissionHost {
+  /** Whether `clientPort` also takes TLS clients. */
+  readonly isUnified: boolean;
+  /** See `TlsLayer.hasRoom`. */
+  readonly hasTlsRoom: () => boolean;
+  /** Whether the limits allow another connection of an address of which so many wait. */
+  readonly admits: (address: string, waitingCount: number) => boolean;
+  readonly start: (client: NewClient) => void;
+  /** A TLS client was closed because too many wait. */
+  readonly onQueueFull: (address: string) => void;
 }
 
 /** The interval of the look for room, ms. A thread needs longer for the handshakes that it has. */

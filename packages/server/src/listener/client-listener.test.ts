@@ -166,6 +166,23 @@ test('the handshake of a client that has left before it was accepted does not ru
   assert.deepEqual(told, ['opened 1 127.0.0.1', `bytes 1 ${greeting}`]);
 });
 
+for (const port of ['plain', 'secure'] as const) {
+  test(`attempts that were given up on the ${port} port take no place of their address`, {
+    skip: process.platform === 'win32' && 'its sockets have no descriptors',
+  }, async (t) => {
+    const secure = port === 'secure' ? await setUpFullThreads(t, 2) : null;
+    if (secure !== null) secure.tls.hasRoom = true;
+    const { network, listener, client } = secure ?? (await setUp(t, { maxClientCnxns: 2 }));
+    const target = `${listener.portOf('secureClient') ?? portOf(listener)}, '127.0.0.1'`;
+    const attempt = `const socket = require('net').connect(${target}, () => socket.destroy())`;
+    execFileSync(process.execPath, ['-e', `for (let i = 0; i < 5; i++) { ${attempt} }`]);
+    (await client()).write(handshake(3));
+    const { counters } = listener;
+    while (network.connections.size + counters.addressLimitReached === 0) await nextPoll();
+    assert.equal(counters.addressLimitReached, 0);
+  });
+}
+
 test('a four-letter word is answered although its sender has closed its side', async (t) => {
   const { listener } = await setUp(t);
   const peer = `const socket = require('net').connect(${portOf(listener)}, '127.0.0.1');
@@ -413,6 +430,7 @@ async function setUpFullThreads(t: TestContext, maxClientCnxns: number) {
     isDropping: false,
     hasRoom: false,
     descriptors: 0,
+    onQueueFull() {},
     accept,
   };
   const secure = { host: '127.0.0.1', port: 0 };

@@ -38,6 +38,8 @@ export interface TlsLayer {
    * @param received the bytes that were read from it; they must not change any more
    */
   accept(socket: Socket, address: string, received: Buffer): ClientStream;
+  /** Counts and logs a client that was closed because too many wait for their handshakes. */
+  onQueueFull(address: string): void;
 }
 
 /** Accepts clients on both ports, within common limits, and passes their streams to the network. */
@@ -83,8 +85,14 @@ export class ClientListener {
     this.#log = log;
     this.#fallbacks = new Fallbacks(log);
     this.#connectionsMax = Math.max(1, descriptors - (tls?.descriptors ?? 0));
-    const hasTlsRoom = (): boolean => tls?.hasRoom ?? true;
-    this.admission = new Admission(clock, hasTlsRoom, (client) => this.#open(client));
+    this.admission = new Admission(clock, {
+      isUnified: config.portUnification,
+      hasTlsRoom: () => tls?.hasRoom ?? true,
+      admits: (address, waitingCount) =>
+        this.#admits(address, Math.max(this.#countByAddress.get(address) ?? 0, waitingCount)),
+      start: (client) => this.#open(client),
+      onQueueFull: (address) => tls?.onQueueFull(address),
+    });
     const socketFor = (kind: PortKind): ListeningSocket =>
       new ListeningSocket(config, clock, log, {
         onArrival: (arrival) => this.#onArrival(arrival, kind),
@@ -187,15 +195,12 @@ export class ClientListener {
     );
   }
 
-  /** `maxClientCnxns` also limits the clients of an address that wait. */
   #onArrival(arrival: Arrival, portKind: PortKind): void {
     const address = plainAddress(arrival.address());
-    const client = { arrival, address, portKind, acceptedMs: this.#clock.monotonicMs() };
-    const queue = this.admission.queueFor(client, this.#config.portUnification);
-    const count = Math.max(this.#countByAddress.get(address) ?? 0, queue.countOf(address));
     this.#network.onAccepted(this.admission.admit);
-    if (this.#admits(address, count)) queue.add(client);
-    else arrival.close();
+    // The connections of its address count only later, when those that have left are dropped.
+    if (!this.#admits(address, 0)) return arrival.close();
+    this.admission.add({ arrival, address, portKind, acceptedMs: this.#clock.monotonicMs() });
   }
 
   #open({ arrival, address, portKind }: NewClient): void {

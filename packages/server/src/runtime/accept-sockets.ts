@@ -6,8 +6,6 @@ import { type StreamHandle, socketOver } from './static-buffer-socket.ts';
 export interface Arrival {
   /** The bytes that were read from it. */
   readonly received: Buffer;
-  /** Reads once, and returns whether bytes have arrived. */
-  read(): boolean;
   /** Reads on, and returns whether the peer has closed its side or reset the connection. */
   hasEnded(): boolean;
   /** Returns the address of the peer; empty if that is unknown. */
@@ -30,14 +28,7 @@ export function acceptSockets(server: Server, onArrival: (arrival: Arrival) => v
     const close = (): void => void socket.destroy();
     const hasEnded = (): boolean => socket.destroyed;
     const address = (): string => socket.remoteAddress ?? '';
-    onArrival({
-      received: noBytes,
-      read: () => false,
-      hasEnded,
-      address,
-      open: () => socket,
-      close,
-    });
+    onArrival({ received: noBytes, hasEnded, address, open: () => socket, close });
   });
   const listening = (server as { _handle?: ListeningHandle | null })._handle;
   const ordinary = listening?.onconnection;
@@ -58,7 +49,7 @@ class ArrivedHandle implements Arrival {
   }
 
   hasEnded(): boolean {
-    while (this.read());
+    while (this.#read());
     return this.#hasEnded;
   }
 
@@ -78,8 +69,8 @@ class ArrivedHandle implements Arrival {
     else this.#handle.close();
   }
 
-  /** Sockets on Windows have no descriptors to read. */
-  read(): boolean {
+  /** Returns whether bytes have arrived. Sockets on Windows have no descriptors to read. */
+  #read(): boolean {
     const { fd } = this.#handle;
     const room = scratch.length - this.received.length;
     if (fd < 0 || room === 0 || this.#hasEnded) return false;

@@ -26,7 +26,7 @@ export class ClientHandshake implements Negotiation, StreamReceiver, SteppedHand
   #receiver: StreamReceiver | null = null;
   #phase: 'hello' | 'queued' | 'handshake' | 'open' | 'closed' = 'hello';
   #hello: Buffer;
-  #nextStep: (() => void) | null = null;
+  #nextStep = (): void => this.#start();
 
   /** @param received the bytes that were read from the socket before */
   constructor(host: HandshakeHost, socket: Socket, address: string, received: Buffer) {
@@ -43,14 +43,14 @@ export class ClientHandshake implements Negotiation, StreamReceiver, SteppedHand
     this.#host.unfinished.add(this);
     this.#host.deadlines.add(this);
     this.stream.start(this);
-    if (this.#hello.length > 0) this.#checkHello();
+    if (this.#hello.length > 0) this.#checkHello({ isPrompt: true });
   }
 
   /** Reading continues in the queue, so that no work is done for a client that has left. */
   onBytes(bytes: Uint8Array, end: number): void {
     if (this.#phase !== 'hello' && this.#phase !== 'queued') return;
     this.#hello = Buffer.concat([this.#hello, bytes.subarray(0, end)]);
-    this.#checkHello();
+    this.#checkHello({ isPrompt: false });
   }
 
   onDrain(): void {}
@@ -60,7 +60,7 @@ export class ClientHandshake implements Negotiation, StreamReceiver, SteppedHand
     this.#receiver?.onClose();
   }
 
-  start(): void {
+  #start(): void {
     // The client has just left, and `onClose` follows.
     if (!this.#socket.readable) return;
     if (this.#host.handshaker.refuses(this.address)) return this.refuse(refusals.penalty);
@@ -82,7 +82,7 @@ export class ClientHandshake implements Negotiation, StreamReceiver, SteppedHand
   }
 
   step(): void {
-    this.#nextStep?.();
+    this.#nextStep();
   }
 
   /** Closes the connection and reports the reason, unless the handshake has ended. */
@@ -93,13 +93,13 @@ export class ClientHandshake implements Negotiation, StreamReceiver, SteppedHand
     this.stream.destroy();
   }
 
-  #checkHello(): void {
+  #checkHello({ isPrompt }: { isPrompt: boolean }): void {
     if (this.#hello[0] !== tlsFirstByte) return this.refuse(refusalForPlain(this.#hello));
     if (this.#hello.length > serverLimits.tlsHelloBytesMax) return this.refuse(refusals.longHello);
     if (this.#phase === 'queued' || !hasWholeRecord(this.#hello)) return;
     this.#phase = 'queued';
     this.#host.deadlines.remove(this);
-    if (!this.#host.steps.add(this)) this.refuse(refusals.queueFull);
+    if (!this.#host.steps.add(this, isPrompt)) this.refuse(refusals.queueFull);
   }
 
   async #verify(socket: TLSSocket, stream: TlsStream): Promise<void> {

@@ -2,12 +2,13 @@ import assert from 'node:assert/strict';
 import test from 'node:test';
 import { setImmediate as nextTurn } from 'node:timers/promises';
 import { ManualClock } from '@meerkat/world';
+import { serverLimits } from '../../base/limits.ts';
 import {
   breakMs,
   HandshakeSteps,
-  handshakesMax,
   longTurnMs,
   type SteppedHandshake,
+  stepsPerStartMax,
 } from './handshake-steps.ts';
 
 /** Handshakes that never end. The first letter of a name is the address. */
@@ -16,23 +17,21 @@ function setUp({ costMs = 0, busyTurns = (): number => 0 } = {}) {
   const handshakes = new HandshakeSteps(clock, { stepsMax: 8, sliceMs: 2, busyTurns });
   const started: string[] = [];
   const stepped: string[] = [];
-  const named = (name: string): SteppedHandshake => ({
-    address: name.charAt(0),
-    start() {
-      started.push(name);
+  const named = (name: string): SteppedHandshake => {
+    let calls = started;
+    const step = (): void => {
+      calls.push(name);
+      calls = stepped;
       clock.advance(costMs);
-    },
-    step() {
-      stepped.push(name);
-      clock.advance(costMs);
-    },
-  });
+    };
+    return { address: name.charAt(0), step };
+  };
   return { clock, handshakes, started, stepped, named };
 }
 
 test('a turn ends with its slice, and addresses take turns', async () => {
   const { handshakes, started, named } = setUp({ costMs: 2 });
-  for (const name of ['a1', 'a2', 'a3', 'b1', 'c1', 'b2']) handshakes.add(named(name));
+  for (const name of ['a1', 'a2', 'a3', 'b1', 'c1', 'b2']) handshakes.add(named(name), false);
   for (let turns = 1; turns <= 6; turns++) {
     await nextTurn();
     assert.equal(started.length, turns);
@@ -47,7 +46,7 @@ test('a turn runs eight quick steps, or one slow one', async () => {
   ] as const) {
     const { handshakes, started, stepped, named } = setUp({ costMs });
     const all = Array.from({ length: 20 }, () => named('a'));
-    for (const handshake of all) handshakes.add(handshake);
+    for (const handshake of all) handshakes.add(handshake, true);
     while (started.length < all.length) await nextTurn();
     for (const handshake of all) handshakes.onReady(handshake);
     await nextTurn();
@@ -58,19 +57,28 @@ test('a turn runs eight quick steps, or one slow one', async () => {
 test('peers that always have another byte cannot keep a new handshake out', async () => {
   const { handshakes, started, stepped, named } = setUp({ costMs: 2 });
   const all = Array.from({ length: 20 }, () => named('a'));
-  for (const handshake of all) handshakes.add(handshake);
+  for (const handshake of all) handshakes.add(handshake, true);
   while (started.length < all.length) await nextTurn();
   for (const handshake of all) handshakes.onReady(handshake);
-  handshakes.add(named('b'));
+  handshakes.add(named('b'), true);
   assert.deepEqual([handshakes.size, handshakes.unstartedCount], [21, 1]);
   while (!started.includes('b')) await nextTurn();
-  assert.deepEqual([stepped.length, handshakes.unstartedCount], [1, 0]);
+  assert.deepEqual([stepped.length, handshakes.unstartedCount], [stepsPerStartMax, 0]);
+});
+
+test('peers that send their first messages late take no room, and delay no start for long', async () => {
+  const { handshakes, started, named } = setUp({ costMs: 2 });
+  for (let count = 0; count < 20; count++) handshakes.add(named('a'), false);
+  assert.equal(handshakes.unstartedCount, 0);
+  handshakes.add(named('b'), true);
+  while (started.length < 21) await nextTurn();
+  assert.equal(started.indexOf('b'), stepsPerStartMax);
 });
 
 test('handshakes get half of the time of a busy server, and all of an idle one', async () => {
   let busyTurns = 0;
   const { clock, handshakes, started, named } = setUp({ costMs: 2, busyTurns: () => busyTurns });
-  for (let count = 0; count < 30; count++) handshakes.add(named('a'));
+  for (let count = 0; count < 30; count++) handshakes.add(named('a'), true);
   for (const endMs = clock.monotonicMs() + 80; clock.monotonicMs() < endMs; clock.advance(1)) {
     busyTurns += 1;
     await nextTurn();
@@ -82,7 +90,7 @@ test('handshakes get half of the time of a busy server, and all of an idle one',
 
 test('after a very long step, all handshakes take a break', async () => {
   const { clock, handshakes, started, named } = setUp({ costMs: longTurnMs });
-  for (const name of ['a', 'b']) handshakes.add(named(name));
+  for (const name of ['a', 'b']) handshakes.add(named(name), false);
   for (let turn = 0; turn < 5; turn++) await nextTurn();
   assert.deepEqual(started, ['a']);
   clock.advance(breakMs);
@@ -91,9 +99,9 @@ test('after a very long step, all handshakes take a break', async () => {
 
 test('handshakes beyond the limit are refused, and removed ones never start', async () => {
   const { clock, handshakes, started, named } = setUp();
-  const all = Array.from({ length: handshakesMax }, () => named('a'));
-  assert.ok(all.every((handshake) => handshakes.add(handshake)));
-  assert.equal(handshakes.add(named('b')), false);
+  const all = Array.from({ length: serverLimits.tlsHandshakesMax }, () => named('a'));
+  assert.ok(all.every((handshake) => handshakes.add(handshake, true)));
+  assert.equal(handshakes.add(named('b'), true), false);
   for (const handshake of all) handshakes.remove(handshake);
   await nextTurn();
   assert.deepEqual([started, handshakes.size, clock.pendingCount], [[], 0, 0]);

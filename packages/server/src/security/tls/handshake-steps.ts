@@ -1,4 +1,5 @@
 import { type Clock, FairQueue, type TimerListener } from '@meerkat/engine';
+import { serverLimits } from '../../base/limits.ts';
 
 /**
  * Runs the steps of the TLS handshakes of one thread, each of which takes as long as a hundred
@@ -12,8 +13,10 @@ export class HandshakeSteps implements TimerListener {
   readonly #clock: Clock;
   readonly #options: StepOptions;
   readonly #all = new Set<SteppedHandshake>();
+  /** Those that have come with their first message, in their order. */
   readonly #unstarted = new Set<SteppedHandshake>();
   readonly #ready = new FairQueue<SteppedHandshake>();
+  #stepsSinceStart = 0;
   #lastBusyTurns = 0;
   /** Until this time, handshakes advance only in turns without other work. */
   #yieldUntilMs = 0;
@@ -29,18 +32,23 @@ export class HandshakeSteps implements TimerListener {
     return this.#all.size;
   }
 
-  /** Number of those that wait for their first step. */
+  /** Number of those that wait for their first step, and have come with their first message. */
   get unstartedCount(): number {
     return this.#unstarted.size;
   }
 
-  /** Adds a handshake whose first message has arrived. Returns false if there are too many. */
-  add(handshake: SteppedHandshake): boolean {
-    if (this.size >= handshakesMax) return false;
+  /**
+   * Adds a handshake whose first message has arrived. Returns false if there are too many.
+   *
+   * @param isPrompt whether the message has come with the socket. Other handshakes take no room, or
+   * silent peers could fill the thread by sending their messages together
+   */
+  add(handshake: SteppedHandshake, isPrompt: boolean): boolean {
+    if (this.size >= serverLimits.tlsHandshakesMax) return false;
     this.#all.add(handshake);
-    this.#unstarted.add(handshake);
+    (isPrompt ? this.#unstarted : this.#ready).add(handshake);
     this.onResize();
-    this.onReady(handshake);
+    this.#schedule();
     return true;
   }
 
@@ -80,13 +88,22 @@ export class HandshakeSteps implements TimerListener {
 
   #advance(endMs: number): void {
     for (let left = this.#options.stepsMax; left > 0; left--) {
-      const next = this.#ready.take();
+      const next = this.#takeNext();
       if (next === undefined) break;
-      if (this.#unstarted.delete(next)) next.start();
-      else next.step();
+      next.step();
       if (this.#clock.monotonicMs() >= endMs) break;
     }
     this.onResize();
+  }
+
+  /** The time limit of a handshake runs from its start, so started ones come first. */
+  #takeNext(): SteppedHandshake | undefined {
+    const [unstarted] = this.#unstarted;
+    const mustWait = this.#ready.size > 0 && this.#stepsSinceStart++ < stepsPerStartMax;
+    if (unstarted === undefined || mustWait) return this.#ready.take();
+    this.#stepsSinceStart = 0;
+    this.#unstarted.delete(unstarted);
+    return unstarted;
   }
 
   /** In an I/O thread, a request needs several turns. Each could wait for another forged chain. */
@@ -96,7 +113,7 @@ export class HandshakeSteps implements TimerListener {
   }
 
   #schedule(): void {
-    if (this.#ready.size === 0 || this.#isScheduled) return;
+    if (this.#ready.size + this.#unstarted.size === 0 || this.#isScheduled) return;
     this.#isScheduled = true;
     setImmediate(this.#onTurn);
   }
@@ -115,15 +132,16 @@ export interface StepOptions {
 export interface SteppedHandshake {
   /** The address of the peer. */
   readonly address: string;
-  /** Sets up TLS. The handshake calls `onReady` from then on, also for its first message. */
-  start(): void;
-  /** Processes the bytes that have arrived. */
+  /** Sets up TLS at the first call, and processes the bytes that have arrived at later ones. */
   step(): void;
 }
 
-/** Bounds the memory that silent peers can hold. It is the supported load of a whole core. */
-export const handshakesMax = 10_000;
+/**
+ * Peers that always have another byte must not keep new clients out. An ordinary handshake needs
+ * two or three steps after its start, so those that have started still get ahead.
+ */
+export const stepsPerStartMax = 4;
 
-/** Only a forged chain makes a turn this long. All handshakes then take a break. */
+/** After a turn this long, as for a forged chain, all handshakes take a break. */
 export const longTurnMs = 30;
 export const breakMs = 10;

@@ -90,6 +90,10 @@ export class ClientTls implements TlsLayer {
     return remote ?? this.#local.accept(socket, address, received);
   }
 
+  onQueueFull(address: string): void {
+    this.#onRefused({ address, refusal: refusals.queueFull, subject: undefined });
+  }
+
   /** Ends the threads. */
   close(): Promise<void> {
     return this.threads.close();
