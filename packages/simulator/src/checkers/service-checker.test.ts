@@ -50,6 +50,20 @@ test('a member that stays out is excused only if ten syncs outlast initLimit', (
   assert.throws(() => stayOut(500), /a member that reaches a quorum serves/);
 });
 
+test('the time of a member begins when the syncs from its slow disk have run', () => {
+  const ensemble = quietEnsemble();
+  const [follower] = ensemble.followers;
+  follower.syncMs = 20 * ensemble.tickTimeMs;
+  follower.disk.syncFile(
+    `${follower.logDirectory}/${follower.disk.list(follower.logDirectory)?.[0]}`,
+  );
+  follower.syncMs = 0;
+  follower.resume();
+  Object.defineProperty(follower, 'isServing', { value: false });
+  ensemble.advance(65 * ensemble.tickTimeMs);
+  assert.throws(() => ensemble.advance(10 * ensemble.tickTimeMs), /reaches a quorum serves/);
+});
+
 test('a member that stays out of a healthy ensemble is a violation', () => {
   const ensemble = quietEnsemble();
   const [follower] = ensemble.followers;

@@ -104,14 +104,16 @@ export class ServiceChecker {
   /** Describes everything that can prevent a member from serving. */
   #currentState(): number[] {
     const state: number[] = [];
-    for (const { isUp, lives, isPaused, diskDelayMs, syncMs, readMs, diskFault, host } of this
-      .#members) {
+    for (const member of this.#members) {
+      const { isUp, lives, isPaused, diskDelayMs, syncMs, readMs, diskFault, host } = member;
       state.push(
         Number(isUp),
         lives,
         Number(isPaused),
         diskDelayMs,
         syncMs + readMs,
+        // A disk has recovered only when the syncs from its slow time have run.
+        syncMs === 0 ? member.disk.queuedSyncMs : 0,
         Number(diskFault === fullDisk),
       );
       for (const other of this.#members) state.push(this.#fabric.delayMs(host, other.host));

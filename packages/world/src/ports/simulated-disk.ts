@@ -335,6 +335,11 @@ export class SimulatedDisk implements Disk {
     this.#wait(path, 1);
   }
 
+  /** The time until the syncs that wait now will have run, ms. */
+  get queuedSyncMs(): number {
+    return Math.max(0, Math.max(...this.#syncedMs.values()) - this.#clock.monotonicMs());
+  }
+
   syncFile(path: string): void {
     this.#beginOperation('sync', path);
     this.#file(path, 'sync').sync();
