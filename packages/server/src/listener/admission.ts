@@ -50,8 +50,9 @@ export class Admission implements TimerListener {
 
   add(client: NewClient): void {
     if (client.portKind === 'client') this.#plain.add(client);
-    // The attempts that clients have given up during a pause of this member take no place.
-    else if (!dropIfGone(client)) this.#addTls(client);
+    // The attempts that clients have given up during a pause of this member take no place. In a
+    // crowd, the member accepts at once, and has no time for this look.
+    else if (this.tls.isBehind || !dropIfGone(client)) this.#addTls(client);
   }
 
   /** See `Turn.onAccepted`. A timer takes over the TLS clients that find no room. */
