@@ -256,3 +256,12 @@ test('a server with watchReplay=off keeps and sends no changes', () => {
   assert.equal(missed(), null);
   assert.equal(server.replica.state.recentChanges.blocks.length, 0);
 });
+
+test('a private znode that was opened prevents a replay only from the watched znode down', () => {
+  const { write, missed } = start();
+  write(create('/a/b'));
+  const beforeZxid = write(setAcl('/a', secret));
+  write(create('/a/b/c'), setAcl('/a', acl('world', 'anyone')));
+  assert.deepEqual(missed({ recursive: ['/a/b'] }, beforeZxid), ['1 /a/b/c']);
+  assert.equal(missed(below, beforeZxid), null);
+});

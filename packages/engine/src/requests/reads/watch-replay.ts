@@ -5,6 +5,7 @@ import {
   type JuteReader,
   type JuteWriter,
   Perms,
+  WatcherType,
   type Zxid,
 } from '@meerkat/protocol';
 import type { ClientConnection } from '../../connections/client-connection.ts';
@@ -39,7 +40,7 @@ export class WatchReplay implements WatchSink {
   readonly #start: number;
   /** The common start of the watched paths, which rules out most changes; null without paths. */
   #prefix: Uint8Array | null = null;
-  /** The ancestors of the paths in the events of recursive watches. */
+  /** The ancestors of the paths in the events of recursive watches, up to the watched ones. */
   readonly #ancestors = new Set<string>();
   #hasHiddenEvent = false;
   // The change that is firing.
@@ -118,6 +119,8 @@ export class WatchReplay implements WatchSink {
       if (this.#ancestors.has(path)) return;
       this.#ancestors.add(path);
       this.units += (at - start) / firedBytesPerUnit;
+      // The client has named the watched znode, so no ACL above that one hides anything.
+      if (this.#watches.has(onlyWatcher, bytes, start, at, WatcherType.persistentRecursive)) return;
     }
   }
 
