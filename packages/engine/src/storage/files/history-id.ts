@@ -188,7 +188,8 @@ export function historyFiles(
   return [...new Set([logs, snapshots])].map((each) => ({
     path: `${each}/${historyIdFile}`,
     bytes: utf8(text),
-    mayGrow: true,
+    // Only an update may be torn. A torn part behind those of an older version counts as damage.
+    mayGrow: text.includes('\n\n'),
   }));
 }
 
