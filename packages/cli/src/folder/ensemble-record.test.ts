@@ -1,4 +1,6 @@
 import assert from 'node:assert/strict';
+import { once } from 'node:events';
+import { type AddressInfo, createConnection, createServer } from 'node:net';
 import { join } from 'node:path';
 import { test } from 'node:test';
 import { connect, NoAuthError, readAcl, UnimplementedError, ZooKeeper } from '@meerkat/client';
@@ -119,6 +121,28 @@ test('without the scheme digest, the record says nothing about secrets', async (
   const settings = settingsWith('second');
   assert.deepEqual(outdatedKeys(stored, settings, second), []);
   assert.deepEqual(withRecorded(settings, stored), settings);
+});
+
+test('a read of the record outlasts a lost connection', async (t) => {
+  const server = await startRecordServer(t);
+  await server.use((record) => record.writeSettings(1, first));
+  let cutCount = 0;
+  const relay = createServer((client) => {
+    const member = createConnection(Number(server.address.split(':')[1]), '127.0.0.1');
+    member.on('error', () => {}).pipe(client);
+    client.on('error', () => {}).on('close', () => member.destroy());
+    client.on('data', (bytes) => {
+      if (cutCount > 0 || !bytes.includes(path)) return void member.write(bytes);
+      cutCount += 1;
+      client.destroy();
+    });
+  });
+  t.after(() => relay.close());
+  await once(relay.listen(0, '127.0.0.1'), 'listening');
+  const address = `127.0.0.1:${(relay.address() as AddressInfo).port}`;
+  const auth = [{ scheme: 'digest', auth: 'super:s3' }];
+  const read = await EnsembleRecord.use(address, { auth }, (record) => record.settings(1));
+  assert.deepEqual([read, cutCount], [first, 1]);
 });
 
 test('a server without whoAmI still tells the superuser from other clients', async (t) => {

@@ -65,9 +65,9 @@ export class EnsembleRecord {
           throw new NoAnswerError(`no member answers at ${server} (${failure})`);
       }),
     );
-    const zk = await connect(server, { ...options, connectTimeoutMs: timeoutMs }).catch(
-      withoutAnswer,
-    );
+    // Soon after the removal of a member, all clients are disconnected once for new passwords.
+    const own = { connectTimeoutMs: timeoutMs, retryReads: true };
+    const zk = await connect(server, { ...options, ...own }).catch(withoutAnswer);
     try {
       await zk.sync('/zookeeper');
       return await action(new EnsembleRecord(zk));
