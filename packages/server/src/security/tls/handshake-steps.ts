@@ -13,7 +13,7 @@ export class HandshakeSteps implements TimerListener {
   readonly #clock: Clock;
   readonly #options: StepOptions;
   readonly #all = new Set<SteppedHandshake>();
-  /** Those that have come with their first message, in their order. */
+  /** The handshakes whose socket has come with its first message, until their first step. */
   readonly #unstarted = new Set<SteppedHandshake>();
   readonly #ready = new FairQueue<SteppedHandshake>();
   #stepsSinceStart = 0;
@@ -32,7 +32,7 @@ export class HandshakeSteps implements TimerListener {
     return this.#all.size;
   }
 
-  /** Number of those that wait for their first step, and have come with their first message. */
+  /** Number of handshakes that have come with their first message, and wait for a step. */
   get unstartedCount(): number {
     return this.#unstarted.size;
   }
